@@ -8,10 +8,11 @@ from functools import partial
 
 from querator import Dead, Failed, Job, Reject, RetryLater, Tasks, current_item
 
-tasks = Tasks("saga-orders", keep=3600, strict=True)
+tasks = Tasks("saga-orders", keep=3600, strict="0.6")
 # These stand in for the services, which know each request by its idempotency key.
 effects: set[str] = set()
 revoked: set[str] = set()
+tried: set[str] = set()
 
 
 @tasks.task
@@ -37,7 +38,8 @@ def undo(failed: Failed) -> None:
 def ship(key: str, article: str, address: str) -> None:
     if not address:
         raise Reject("no such address")
-    if current_item().attempts == 1:  # A temporary failure is retried, and undoes nothing.
+    if key not in tried:  # A temporary failure is retried, and undoes nothing.
+        tried.add(key)
         raise RetryLater(0.2, "the carrier is busy")
     request(key, f"{article}: shipped")
 

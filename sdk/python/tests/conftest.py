@@ -37,13 +37,13 @@ def queue(client):
 @pytest.fixture(params=["node", "simulation", "crashes"])
 def world(request):
     if request.param != "node":
-        yield lambda handler: simulated(handler, request.param == "crashes")
+        yield lambda handler, **options: simulated(handler, request.param == "crashes", options)
         return
     client, queue = map(request.getfixturevalue, ("client", "queue"))
 
-    def start(handler):
+    def start(handler, **options):
         started = World(client, queue)
-        stack.enter_context(Worker(queue, handler, client=client))
+        stack.enter_context(Worker(queue, handler, client=client, **options))
         return started
 
     with ExitStack() as stack:

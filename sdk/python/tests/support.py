@@ -1,5 +1,6 @@
 import json
 import os
+import re
 import signal
 import subprocess
 import sys
@@ -7,11 +8,12 @@ import textwrap
 import time
 from contextlib import closing, contextmanager, suppress
 from http.client import HTTPConnection
+from pathlib import Path
 
 import httpx
 import pytest
 
-from querator import Dead
+from querator import Dead, Tasks
 
 
 def until(condition, seconds=60):
@@ -110,3 +112,11 @@ def error_of(job):
     with pytest.raises(Dead) as dead:
         job.result(60)
     return dead.value.error
+
+
+def from_guide(word):
+    """Runs the code block of the Python guide that has this word, and returns its variables."""
+    guide = (Path(__file__).parents[3] / "docs/guides/python.md").read_text("utf-8")
+    [block] = [each for each in re.findall(r"```python\n(.*?)```", guide, re.DOTALL) if word in each]
+    exec(block, names := {"Tasks": Tasks})
+    return names

@@ -60,7 +60,7 @@ def test_readme(url, queue):
 
 def test_guide(url, client, queue, tmp_path):
     guide = (PACKAGE.parents[1] / "docs/guides/python.md").read_text("utf-8")
-    shop, producer, test = re.findall(r"```python\n(.*?)```", guide, re.DOTALL)
+    shop, producer, _, test = re.findall(r"```python\n(.*?)```", guide, re.DOTALL)
     printed = re.search(r"```text\n(.*?)```", guide, re.DOTALL)[1]
     client.put_queue(queue, keep=600)
     (tmp_path / "shop.py").write_text(shop.replace('"shop"', repr(queue)))

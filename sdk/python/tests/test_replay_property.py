@@ -46,15 +46,18 @@ def generate(rng, names, depth=0, may_loop=HAS_LOOPS):
 
 
 class Straight:
-    """The model: an item without checkpoints, whose waits end at once."""
+    """The model: an item without checkpoints, whose waits end at once.
 
-    def __init__(self, effects):
-        self.effects, self.signals = effects, []
+    Without `catches_errors`, a step is retried until it succeeds, and no `except` block has an effect.
+    """
+
+    def __init__(self, effects, catches_errors):
+        self.effects, self.signals, self.catches_errors = effects, [], catches_errors
 
     def once(self, name, function, attempts=None):
-        if not attempts and not name.startswith("flaky"):
+        if self.catches_errors and not attempts and not name.startswith("flaky"):
             return function()
-        for _ in range(attempts or 2):
+        for _ in range(attempts or 4):
             with suppress(Declined):
                 return function()
         raise Reject("no attempts are left")
@@ -166,7 +169,7 @@ class Interpreter:
         return await self.call("loop", name, function, [])
 
 
-def simulate(program, style, signals, **options):
+def simulate(program, style, signals, mode=None, **options):
     """Returns the effects, and the job's result or error."""
 
     async def handle(item):
@@ -177,7 +180,7 @@ def simulate(program, style, signals, **options):
 
     effects = []
     handler = handle if style == "asyncio" else lambda item: finish(handle(item))
-    simulation = Simulation(Worker("jobs", handler), **options)
+    simulation = Simulation(Worker("jobs", handler, **mode or {}), **options)
     client = simulation.client
     client.put_queue("jobs", keep=600, max_attempts=1000, retry_delay_max=1)
     job = client.produce("jobs", 0)
@@ -190,8 +193,8 @@ def simulate(program, style, signals, **options):
     return effects, client.result("jobs", job.id) if found.status == "completed" else found.error
 
 
-def run_straight(program):
-    item = Straight(effects := [])
+def run_straight(program, catches_errors=True):
+    item = Straight(effects := [], catches_errors)
     return effects, finish(Interpreter(item, "threads", effects).block(program)), item.signals
 
 
@@ -201,13 +204,14 @@ def quiet(caplog):
 
 
 @styles
-def test_replays_do_not_change_the_effects(style):
+@pytest.mark.parametrize("mode", [{}, {"strict": "0.6"}], ids=["earlier", "0.6"])
+def test_replays_do_not_change_the_effects(style, mode):
     for seed in [*range(SEED, SEED + PROGRAMS), *SEEDS_THAT_FOUND_BUGS]:
         program = generate(random.Random(seed), count())
-        expected, result, signals = run_straight(program)
+        expected, result, signals = run_straight(program, catches_errors=not mode)
         order = Counter if "parallel" in str(program) else list
         for options in {"compare_replays": True} if HAS_LOOPS else {}, {"crash_after_steps": True}:
-            effects, ending = simulate(program, style, signals, **options)
+            effects, ending = simulate(program, style, signals, mode, **options)
             assert (order(effects), ending) == (order(expected), result), f"SEED={seed} {options} {program}"
 
 

@@ -29,8 +29,10 @@ class World:
         return self.client.redrive(f"{self.queue}-dead", **options)
 
 
-def simulated(handler, crashes=False, **options):
-    simulation = Simulation(Worker("jobs", handler), crash_after_steps=crashes, **options)
+def simulated(handler, crashes=False, worker_options=None, **options):
+    simulation = Simulation(
+        Worker("jobs", handler, **worker_options or {}), crash_after_steps=crashes, **options
+    )
     return World(simulation.client, "jobs", simulation.run)
 
 

@@ -18,6 +18,7 @@ from ._queues import QueueStats
 from ._redrives import Redrive, RedriveCount, RedrivePreview
 from ._results import Dead, Gone, JobCancelled
 from ._schedules import Schedule, ScheduleRun, ScheduleState
+from ._step_failure import StepFailure
 from ._subscriptions import Subscription
 from ._task import Task, TaskItem
 from ._tasks import Tasks
@@ -69,6 +70,7 @@ __all__ = [
     "Signal",
     "SignalTimeout",
     "Split",
+    "StepFailure",
     "Subscription",
     "Task",
     "TaskItem",

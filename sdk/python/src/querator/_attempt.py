@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import asyncio
 import math
+import os
 import threading
 import time
 from collections.abc import Callable, Iterator, Mapping
@@ -13,8 +14,11 @@ from contextvars import ContextVar
 from typing import TYPE_CHECKING, Any, TypeVar
 
 from ._journal import Journal, Json, Round
+from ._policy import Policy
+from ._verdicts import GiveBack, Unreadable
 
 if TYPE_CHECKING:
+    from ._async_calls import AsyncCalls
     from ._items import Item
     from ._replays import History, Replay
 
@@ -34,10 +38,20 @@ class Suspended(BaseException):
     """Unwinds a handler whose attempt is over, usually because its job waits. Catching it changes nothing."""
 
 
+class StepRetry(GiveBack):
+    """Ends the attempt after the error of a step that has attempts left."""
+
+
 class Attempt:
     """Any thread can use it. `lock` guards the journal, the running steps and the ending."""
 
     journal: Journal | None = None
+    async_calls: AsyncCalls | None = None
+    policy = Policy()
+    has_failed_step = False
+    """A step's error ends the attempt. Unlike an `ending`, the handler can replace it with its own error."""
+    has_refused_call = False
+    is_concluded = False
     thread = 0
     """The thread of a plain handler."""
     observer: History | Replay | None = None
@@ -46,10 +60,16 @@ class Attempt:
     def __init__(self, lease: Mapping[str, Any] = {}) -> None:
         """`lease` is the QueueLeaseItem."""
         self.send: Send = _not_leased
-        """Starts an API call about the item. The worker adds the queue and the id."""
+        """Starts an API call about the item. The worker adds the queue and the id.
+
+        It answers `queues.info` from a cache, as `QueueLimits.settings` does.
+        """
         self.clock: Callable[[], float] = time.time
         self.lock = threading.Lock()
         self.loaded = not lease.get("has_checkpoints", True)
+        self.process = os.getpid()
+        self.has_store = "has_checkpoints" in lease
+        self.had_checkpoints: bool = lease.get("has_checkpoints", False)
         self.keeps_result = "has_checkpoints" in lease or "part" in lease
         """Whether anyone can read the job's result."""
         self.can_loop: bool = lease.get("can_loop", False)
@@ -69,15 +89,20 @@ class Attempt:
         self._running: dict[Future[None], Round | None] = {}
         self._started = 0
 
+    @property
+    def is_failing(self) -> bool:
+        return self.has_failed_step or isinstance(self.ending, Exception)
+
     def require_open(self) -> None:
-        if self.ending is not None or self._closed:
+        if self.ending is not None or self._closed or self.has_failed_step:
+            self.has_refused_call |= self.has_failed_step
             raise Suspended
 
     def end(self, ending: object) -> None:
-        """Concurrent waits are merged. The first gather beats them, and the first exception beats all."""
+        """Concurrent waits are merged. The first gather beats them, and an exception beats all."""
         with self.lock:
             if isinstance(ending, Exception):
-                self.ending = self.ending if isinstance(self.ending, Exception) else ending
+                self.ending = max(self.ending, ending, key=_weight)
             elif isinstance(ending, Wait) and isinstance(self.ending, Wait):
                 self.ending.merge(ending)
             elif not self._closed and isinstance(self.ending, Wait | None):
@@ -128,6 +153,14 @@ class Attempt:
         with self.lock:
             self._closed = True
             return list(self._running)
+
+
+def _weight(ending: object) -> tuple[int, float]:
+    if isinstance(ending, StepRetry):
+        return 1, ending.delay
+    if isinstance(ending, Unreadable):
+        return 2, 0
+    return 3 if isinstance(ending, Exception) else 0, 0
 
 
 class Wait:

@@ -8,6 +8,7 @@ from contextlib import suppress
 _EXCEPTIONS_MAX = 8
 _NESTED_CHARACTERS_MAX = 600  # A node keeps 2,000 bytes, and a long outer message must not hide its cause.
 _TRACES_MAX = 3
+_MESSAGE_CHARACTERS_MAX = 2000
 SDK_FOLDER = os.path.dirname(__file__) + os.sep
 
 
@@ -16,6 +17,10 @@ def safe_str(value: object) -> str:
         return str(value)
     except BaseException:
         return f"<unprintable {type(value).__name__}>"
+
+
+def storable_text(text: str) -> str:
+    return text[:_MESSAGE_CHARACTERS_MAX].replace("\0", " ").encode(errors="replace").decode()
 
 
 def members(error: BaseException) -> Sequence[BaseException]:

@@ -3,19 +3,24 @@
 from __future__ import annotations
 
 import inspect
-from collections.abc import Callable
+from collections.abc import Callable, Sequence
 from functools import cached_property
 from typing import Any, Literal, TypeVar, overload
 
 from ._blocking import finish
 from ._errors import QueratorError
-from ._handlers import Handler, decoded
+from ._handlers import Handler
 from ._items import Item
-from ._journal import LOOP_PREFIX, ROUND_PREFIX, Json, key_of_step, prefixed, require_name
+from ._journal import LOOP_PREFIX, ROUND_PREFIX, Json, is_sent, key_of_step, prefixed, require_name
+from ._misfits import misfit_of
+from ._policy import require_retired
 from ._step_call import StepCall
-from ._step_values import outcome
+from ._step_values import Codec
+from ._strict import warn_of_cause
 from ._task_types import TaskTypes
+from ._unreadable import decoded, has_steps, leave_or_warn, leave_unknown_arguments
 from ._verdicts import Reject
+from ._waits import read_signal
 
 R = TypeVar("R")
 D = TypeVar("D")
@@ -36,12 +41,15 @@ class Failed:
     error: str
     """The error of the last failed attempt, or the reason for cancelling. It can be empty."""
 
-    def __init__(self, item: Item[Any], types: TaskTypes, steps: dict[str, Json] | QueratorError) -> None:
+    def __init__(self, item: Item[Any], types: TaskTypes, stored: list[Json] | QueratorError) -> None:
         job = item._attempt.failed_job
         self.id, self.reason, self.error = job["id"], job["reason"], job.get("error", "")
         self._item = item
         self._types = types
-        self._steps = steps
+        records = stored if isinstance(stored, list) else []
+        steps = {each["name"]: each for each in records if not each.get("signal")}
+        self._steps = stored if isinstance(stored, QueratorError) else steps
+        self._signals = {each["name"]: each for each in records if is_sent(each)}
 
     def __repr__(self) -> str:
         return f"<Failed {self.id!r} in {self._item.queue!r}: {self.reason}>"
@@ -51,12 +59,24 @@ class Failed:
         """The task's arguments by name, with their defaults.
 
         If they do not fit the task, reading this raises `Reject`. `current_item().data` has the raw payload.
+        With `strict="0.6"`, the handler's job is given back instead if the failed job has stored steps.
         """
         return self._arguments
 
     @cached_property
     def _arguments(self) -> Json:
-        return self._types.defaults | decoded(self._types.read, decoded(self._types.parse, self._item.data))
+        item, types = self._item, self._types
+        parsed = decoded(types.parse, item.data)
+        has_begun = isinstance(self._steps, dict) and has_steps(self._steps)
+        if has_begun and item._attempt.policy.since_0_6 and (unknown := decoded(types.unknown, parsed)):
+            leave_unknown_arguments(item, unknown)
+        try:
+            return types.defaults | decoded(types.read, parsed)
+        except Reject as rejection:
+            if has_begun and rejection.__cause__:
+                problem = misfit_of(rejection.__cause__, "payload")
+                leave_or_warn(StepCall(item, blocking=True), "the payload", problem)
+            raise
 
     def finished(self, name: str) -> bool:
         """Whether a step has returned, even with `None`. A step that was interrupted may be unrecorded."""
@@ -66,19 +86,43 @@ class Failed:
     @overload
     def saved(self, name: str, default: object = None) -> Any: ...
     @overload
-    def saved(self, name: str, default: D, *, returns: type[R]) -> R | D: ...
+    def saved(self, name: str, default: D, *, returns: type[R], retired: Sequence[str] = ()) -> R | D: ...
     @overload
-    def saved(self, name: str, *, returns: type[R]) -> R | None: ...
-    def saved(self, name: str, default: object = None, *, returns: Any = None) -> Any:
+    def saved(self, name: str, *, returns: type[R], retired: Sequence[str] = ()) -> R | None: ...
+    def saved(
+        self, name: str, default: object = None, *, returns: Any = None, retired: Sequence[str] = ()
+    ) -> Any:
         """The value of a step or of `save`, as plain JSON or decoded as `returns`.
 
         It is `default` if the step has not run, has failed or was rejected. The name of a loop gives its
         latest state or its result, and the steps of its unfinished round are found by their own names.
         If the job's steps no longer exist, this and `finished` raise `Reject`.
         """
+        require_retired(retired)
         if (stored := self._find(name)) is None:
+            if name in self._signals:
+                message = "failed.saved does not read signals; use failed.signal"
+                warn_of_cause(message, self._item.kind, "signal", f"{name!r} is a signal")
             return default
-        return outcome(StepCall(self._item, blocking=True), name, stored, returns or Any)
+        call = StepCall(self._item, blocking=True)
+        return Codec(call, name, returns or Any, retired, is_state=_is_open_loop(stored)).read(stored)
+
+    @overload
+    def signal(self, name: str, default: object = None) -> Any: ...
+    @overload
+    def signal(self, name: str, default: D, *, returns: type[R]) -> R | D: ...
+    @overload
+    def signal(self, name: str, *, returns: type[R]) -> R | None: ...
+    def signal(self, name: str, default: object = None, *, returns: Any = None) -> Any:
+        """The value of a signal that was sent to the failed job, or `default` if none came in time.
+
+        A value that does not fit `returns` raises `Reject`. A boolean `default` implies `returns=bool`.
+        """
+        require_name(name)
+        self._existing_steps()
+        if name not in self._signals:
+            return default
+        return read_signal(self._signals[name], returns or (bool if isinstance(default, bool) else Any))
 
     def step_key(self, name: str, *, loop: str | None = None) -> str:
         """The idempotency key that the failed job had for a step.
@@ -143,11 +187,11 @@ def item_handler(function: Callable[[Failed], object], types: TaskTypes, strict:
     return handle_async if inspect.iscoroutinefunction(function) else handle
 
 
-async def _read_steps(item: Item[Any], blocking: bool) -> dict[str, Json] | QueratorError:
+async def _read_steps(item: Item[Any], blocking: bool) -> list[Json] | QueratorError:
     """Returns the refusal if the steps are gone, because a handler that does not read them can still run."""
     if not (job := item._attempt.failed_job):
         raise Reject(f"only the queue can add jobs of the kind {item.kind!r}; this one names no failed job")
-    steps: dict[str, Json] = {}
+    steps: list[Json] = []
     call, pivot = StepCall(item, blocking), ""
     while job.get("has_checkpoints"):
         request = {"of_failed_job": True, "pivot": pivot}
@@ -158,7 +202,7 @@ async def _read_steps(item: Item[Any], blocking: bool) -> dict[str, Json] | Quer
             if error.code != 400 or error.reason == "too-old":
                 raise
             return error
-        steps |= {each["name"]: each for each in page.get("items", ()) if not each.get("signal")}
+        steps += page.get("items", ())
         if not (pivot := page.get("next", "")):
             break
     return steps

@@ -71,6 +71,8 @@ class FakeCheckpoints:
 
     def send(self, call: str, fields: Json) -> "Future[Json]":
         """Executes a call of a step."""
+        if call == "queues.info":
+            return answered({})
         if call == "queue.checkpoints":
             return answered({"items": list(self.stored.values())})
         try:

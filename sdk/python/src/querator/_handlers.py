@@ -8,23 +8,25 @@ from contextlib import AbstractContextManager, ExitStack, suppress
 from contextvars import Context, copy_context
 from dataclasses import dataclass, field
 from types import SimpleNamespace
-from typing import Any, TypeVar, get_args, get_origin, get_type_hints
+from typing import Any, get_args, get_origin, get_type_hints
 
-from ._attempt import Attempt, Wait, running_item, shielded
+from ._async_calls import WatchedItem
+from ._attempt import Wait, running_item, shielded
 from ._blocking import finish
+from ._concluding import conclude
 from ._frameworks import enter_frameworks
 from ._items import Item
 from ._log import warn_of
+from ._losses import drop_retired, unknown_fields
 from ._output_fields import write_output
 from ._outputs import Done, Split
-from ._payload_types import require_decodable
-from ._payloads import decode
-from ._retries import Retries
-from ._step_methods import conclude
+from ._payload_types import has_fields, options_of, require_decodable
+from ._payloads import convert, decode, parse_for
+from ._policy import Policy
 from ._telemetry import OFF, Carrier, Telemetry
+from ._unreadable import decoded, leave_unknown_arguments, read_payload
 from ._verdicts import GiveBack, Reject, Verdict, verdict_of
 
-T = TypeVar("T")
 Handler = Callable[[Item[Any]], object]
 Middleware = Callable[[Item[Any]], AbstractContextManager[object]]
 
@@ -37,16 +39,6 @@ def current_item() -> Item[Any]:
     if item := running_item.get(None):
         return item
     raise LookupError("no job is running here; enqueue the task, or test it with run_item or a Simulation")
-
-
-def decoded(read: Callable[..., T], *arguments: object) -> T:
-    """Returns `read(*arguments)`, and rejects an item whose payload does not fit its type."""
-    try:
-        return read(*arguments)
-    except (ValueError, TypeError, ArithmeticError, RecursionError) as error:
-        if type(error).__name__ == "PydanticUserError":  # The model is wrong, not the item.
-            raise
-        raise Reject(f"cannot decode the payload: {error}") from error
 
 
 @dataclass(slots=True)
@@ -65,11 +57,12 @@ class Result:
         self.context = copy_context()
         self.verdict = verdict_of(error)
 
-    def accept(self, returned: object, raised: BaseException | None, attempt: Attempt) -> None:
+    def accept(self, returned: object, raised: BaseException | None, item: Item[Any]) -> None:
         """Encodes the ending that a step has set, or else a `Done` or `Split` that the handler returned.
 
         Middleware therefore sees a wait as a normal return, and does not roll back what the steps have done.
         """
+        attempt = item._attempt
         if raised is not None:
             self.raised.append(raised)
         if attempt.ending is None and raised is not None:
@@ -81,12 +74,12 @@ class Result:
             self.output = returned.fields(attempt.clock())
             self.verdict = Verdict("split", output=Split(()))
         elif isinstance(returned, (Done, Split)):
-            self.output = write_output(returned, self.trace, attempt.keeps_result)
+            self.output = write_output(returned, self.trace, item)
             self.verdict = Verdict("complete" if isinstance(returned, Done) else "split", output=returned)
 
 
 class _Route:
-    def __init__(self, handler: Handler, retries: Retries | None) -> None:
+    def __init__(self, handler: Handler, policy: Policy) -> None:
         if (
             not callable(handler)
             or inspect.isgeneratorfunction(handler)
@@ -97,7 +90,7 @@ class _Route:
         if not inspect.isroutine(function):
             function = function.__call__
         self.handler = handler
-        self.retries = retries
+        self.policy = policy
         self.is_async = inspect.iscoroutinefunction(function)
         self.payload_type = _payload_type(handler, getattr(inspect.unwrap(function), "__globals__", {}))
         require_decodable(self.payload_type)
@@ -135,7 +128,10 @@ class Handlers:
         queues: Sequence[Telemetry],
         middleware: Sequence[Middleware],
         unknown_kind_delay: float | None = None,
+        policy: Policy | None = None,
     ) -> None:
+        self.policy = policy or Policy()
+        """For the handlers that have no policy of their own."""
         self.queues = [each.queue for each in queues]
         self.max_runtimes: dict[tuple[str, str], float] = {}
         """The limits of the tasks that have their own, by queue and kind."""
@@ -145,7 +141,7 @@ class Handlers:
         self._unknown_kind_delay = unknown_kind_delay
 
     def add(
-        self, handler: Handler, kind: str, queue: str | None = None, retries: Retries | None = None
+        self, handler: Handler, kind: str, queue: str | None = None, policy: Policy | None = None
     ) -> None:
         if not isinstance(kind, str):
             raise TypeError(f"kind must be a string, not {kind!r}")
@@ -155,7 +151,7 @@ class Handlers:
             raise ValueError(
                 f"the kind {kind!r} already has the handler {self._routes[queue, kind].handler!r}"
             )
-        self._routes[queue, kind] = _Route(handler, retries)
+        self._routes[queue, kind] = _Route(handler, policy or self.policy)
 
     def add_all(self, handler: Handler | Mapping[str, Handler]) -> None:
         by_kind = handler if isinstance(handler, Mapping) else {"*": handler}
@@ -177,10 +173,10 @@ class Handlers:
     def limited(self, item: Item[Any], verdict: Verdict) -> Verdict:
         """Applies the retry settings of the item's task."""
         route = self._route(item) if verdict.action == "retry" else None
-        if not (route and route.retries):
+        if not (route and route.policy.retries):
             return verdict
         by_task = not item.cancelled and verdict.cause is not item._attempt.ending
-        return route.retries.apply(verdict, item.attempts, by_task)
+        return route.policy.retries.apply(verdict, item.attempts, by_task)
 
     def run(self, item: Item[Any], wait: Callable[[Coroutine[Any, Any, None]], object]) -> Result:
         """Runs a plain handler. If it only wraps an async one, `wait` runs what it returns."""
@@ -194,12 +190,12 @@ class Handlers:
                     if returned is not None and inspect.isawaitable(returned):
                         returned = _awaited(returned, wait)
                 except BaseException as error:
-                    raised = error
+                    result.raised.append(raised := error)
                 for step in item._attempt.close():
                     step.result()
-                if item._attempt.journal:
-                    finish(conclude(item, raised, blocking=True))
-                result.accept(returned, raised, item._attempt)
+                if item._attempt.journal or item._attempt.async_calls:
+                    raised = finish(conclude(item, raised, blocking=True))
+                result.accept(returned, raised, item)
         except BaseException as error:  # Even sys.exit() in a handler only fails its item.
             result.fail(error)
         running_item.reset(token)
@@ -214,12 +210,12 @@ class Handlers:
                     if inspect.isawaitable(returned := self._call(item, stack, result)):
                         returned = await returned
                 except BaseException as error:
-                    raised = error
+                    result.raised.append(raised := error)
                 for step in item._attempt.close():
                     await shielded(step)
-                if item._attempt.journal:
-                    await conclude(item, raised, blocking=False)
-                result.accept(returned, raised, item._attempt)
+                if item._attempt.journal or item._attempt.async_calls:
+                    raised = await conclude(item, raised, blocking=False)
+                result.accept(returned, raised, item)
         except BaseException as error:
             result.fail(error)
         with suppress(ValueError):  # The garbage collector closes an abandoned handler in another context.
@@ -246,8 +242,13 @@ class Handlers:
                 raise GiveBack(delay)
             kinds = [kind for queue, kind in self._routes if queue in (None, item.queue)]
             raise LookupError(f"no handler for the kind {item.kind!r}; this worker has {kinds}")
+        policy = item._attempt.policy = route.policy
+        if policy.since_0_6:
+            item.__class__ = WatchedItem
+        # `strict=True` of a task begins with the task's function, and does not cover middleware.
+        item._strict = policy.since_0_6 or (bool(policy.strict) and not policy.is_task)
         try:
-            item.payload = decoded(decode, item.data, item.encoding, route.payload_type)
+            item.payload = _payload_of(item, route)
         except Reject:
             if not item._attempt.failed_job or route.payload_type is not Any:
                 raise
@@ -257,6 +258,19 @@ class Handlers:
         for middleware in self._middleware:
             stack.enter_context(middleware(item))
         return route.handler(item)
+
+
+def _payload_of(item: Item[Any], route: _Route) -> object:
+    wanted, policy = route.payload_type, route.policy
+    if wanted is Any:
+        return decoded(decode, item.data, item.encoding, wanted)
+    if (policy.strict or policy.retired) and has_fields(wanted) and item.data.lstrip()[:1] in (b"{", b"["):
+        parsed = drop_retired(decoded(parse_for, item.data, wanted), wanted, policy.retired)
+        if policy.strict and (unknown := sorted(set(unknown_fields(parsed, options_of(wanted))))):
+            leave_unknown_arguments(item, unknown)
+        if policy.retired:
+            return read_payload(item, convert, parsed, wanted)
+    return read_payload(item, decode, item.data, item.encoding, wanted)
 
 
 def _awaited(awaitable: Awaitable[object], wait: Callable[[Coroutine[Any, Any, None]], object]) -> object:

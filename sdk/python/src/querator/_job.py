@@ -7,12 +7,18 @@ from datetime import datetime
 from typing import TYPE_CHECKING, Any, Generic, TypeVar, cast
 from weakref import WeakValueDictionary
 
+from ._arrival import UNDECLARED, loss_in
 from ._attempt import running_item
+from ._blocking import finish
 from ._durations import Duration
+from ._errors import QueratorError
 from ._handles import HANDLE_KINDS, HandleKind
-from ._jobs import CancelState, JobPhase, JobStatus, Signal, job_fields
+from ._jobs import CancelState, JobInfo, JobPhase, JobStatus, Signal, job_fields
 from ._journal import Json
+from ._parts import read_value
 from ._results import wait_for_result
+from ._strict import warn_of_cause
+from ._values import write_value
 
 if TYPE_CHECKING:
     from ._tasks import Tasks
@@ -66,63 +72,112 @@ class Job(Generic[R_co]):
     ) -> R_co:
         """Waits for the task's return value. Raises `Dead`, `JobCancelled`, `Gone` or `TimeoutError`."""
         job, run = job_fields(self.queue, self.id, self.alias), self._tasks.client._run_calls
-        return cast(R_co, run(wait_for_result, job, timeout, on_progress, self._returns))
+        return cast(R_co, run(wait_for_result, job, timeout, on_progress, self._returns, self._require_kind))
 
     def status(self) -> JobStatus:
         """The job's current status. `Client.find` has more details."""
-        return self._tasks.client.find(self.queue, self.id, alias=self.alias).status
+        return self._own(self._tasks.client.find(self.queue, self.id, alias=self.alias)).status
 
     def phase(self) -> JobPhase:
         """Where the job is in its life cycle. Unlike `status`, it tells a delay from a back-off."""
-        return self._tasks.client.find(self.queue, self.id, alias=self.alias).phase
+        return self._own(self._tasks.client.find(self.queue, self.id, alias=self.alias)).phase
 
     def cancel(self, reason: str = "") -> CancelState:
         """Cancels the job and its parts (Celery: `revoke`)."""
-        return self._tasks.client.cancel(self.queue, self.id, alias=self.alias, reason=reason)
+        job_id, alias = finish(self._target(blocking=True, is_cancel=True))
+        return self._tasks.client.cancel(self.queue, job_id, alias=alias, reason=reason)
 
     def signal(self, name: str, value: object = None) -> Signal:
         """Sends a value to the job's `item.wait_for(name)`."""
-        return self._tasks.client.signal(self.queue, self.id, name, value, alias=self.alias)
+        value = self._checked_signal(name, value)
+        job_id, alias = finish(self._target(blocking=True))
+        return self._tasks.client.signal(self.queue, job_id, name, value, alias=alias)
 
     def awaited_signals(self) -> list[str]:
         """The names of the signals that the job is waiting for now."""
-        return list(self._tasks.client.find(self.queue, self.id, alias=self.alias).awaited_signals)
+        return list(self._own(self._tasks.client.find(self.queue, self.id, alias=self.alias)).awaited_signals)
 
     def reschedule(self, delay: Duration | datetime) -> bool:
         """Moves a waiting or delayed job to another time. Returns false if it is in another state."""
-        return self._tasks.client.reschedule(self.queue, self.id, delay, alias=self.alias)
+        job_id, alias = finish(self._target(blocking=True))
+        return self._tasks.client.reschedule(self.queue, job_id, delay, alias=alias)
 
     async def result_async(
         self, timeout: Duration | None = None, *, on_progress: Callable[[str], object] | None = None
     ) -> R_co:
         """`result` for asyncio."""
         job, run = job_fields(self.queue, self.id, self.alias), self._tasks.async_client._run_calls
-        return cast(R_co, await run(wait_for_result, job, timeout, on_progress, self._returns))
+        return cast(
+            R_co, await run(wait_for_result, job, timeout, on_progress, self._returns, self._require_kind)
+        )
 
     async def status_async(self) -> JobStatus:
         """`status` for asyncio."""
-        return (await self._tasks.async_client.find(self.queue, self.id, alias=self.alias)).status
+        return (self._own(await self._tasks.async_client.find(self.queue, self.id, alias=self.alias))).status
 
     async def phase_async(self) -> JobPhase:
         """`phase` for asyncio."""
-        return (await self._tasks.async_client.find(self.queue, self.id, alias=self.alias)).phase
+        return (self._own(await self._tasks.async_client.find(self.queue, self.id, alias=self.alias))).phase
 
     async def cancel_async(self, reason: str = "") -> CancelState:
         """`cancel` for asyncio."""
-        return await self._tasks.async_client.cancel(self.queue, self.id, alias=self.alias, reason=reason)
+        job_id, alias = await self._target(blocking=False, is_cancel=True)
+        return await self._tasks.async_client.cancel(self.queue, job_id, alias=alias, reason=reason)
 
     async def signal_async(self, name: str, value: object = None) -> Signal:
         """`signal` for asyncio."""
-        return await self._tasks.async_client.signal(self.queue, self.id, name, value, alias=self.alias)
+        value = self._checked_signal(name, value)
+        job_id, alias = await self._target(blocking=False)
+        return await self._tasks.async_client.signal(self.queue, job_id, name, value, alias=alias)
 
     async def awaited_signals_async(self) -> list[str]:
         """`awaited_signals` for asyncio."""
-        found = await self._tasks.async_client.find(self.queue, self.id, alias=self.alias)
+        found = self._own(await self._tasks.async_client.find(self.queue, self.id, alias=self.alias))
         return list(found.awaited_signals)
 
     async def reschedule_async(self, delay: Duration | datetime) -> bool:
         """`reschedule` for asyncio."""
-        return await self._tasks.async_client.reschedule(self.queue, self.id, delay, alias=self.alias)
+        job_id, alias = await self._target(blocking=False)
+        return await self._tasks.async_client.reschedule(self.queue, job_id, delay, alias=alias)
+
+    async def _target(self, blocking: bool, is_cancel: bool = False) -> tuple[str, str]:
+        """The id or alias for a call that changes the job. A checked alias is replaced, since it can move."""
+        tasks, is_enforced = self._tasks, self._tasks._policy.since_0_6
+        if not (self.alias and self._task and (is_enforced or is_cancel)):
+            return self.id, self.alias
+        try:
+            if blocking:
+                found = self._own(tasks.client.find(self.queue, alias=self.alias))
+            else:
+                found = self._own(await tasks.async_client.find(self.queue, alias=self.alias))
+        except QueratorError:
+            if is_enforced:
+                raise
+            return "", self.alias  # The earlier modes look the job up only in order to warn.
+        return (found.id, "") if is_enforced and found.id else ("", self.alias)
+
+    def _own(self, found: JobInfo) -> JobInfo:
+        if found.status != "gone":
+            self._require_kind(found.kind)
+        return found
+
+    def _require_kind(self, kind: str) -> None:
+        if self.alias and self._task and kind != self._task:
+            problem = (
+                f"the alias {self.alias!r} belongs to a job of the kind {kind!r}, not {self._task!r}; "
+                "give each task its own aliases, or use tasks.job for a job of any kind"
+            )
+            if self._tasks._policy.since_0_6:
+                raise LookupError(problem)
+            warn_of_cause('strict="0.6" would refuse this handle', self._task, kind, problem)
+
+    def _checked_signal(self, name: str, value: object) -> object:
+        task = self._tasks._by_name.get(self._task)
+        policy = task._policy if task else self._tasks._policy
+        text = write_value("signal", value, named_zones=policy.named_zones)
+        if loss := loss_in(value, text, UNDECLARED, "signal"):
+            loss.refuse_or_warn(policy, self._task, f"the signal {name!r}")
+        return read_value(text) if policy.named_zones else value
 
 
 def _write_job(job: Job[Any]) -> Json:

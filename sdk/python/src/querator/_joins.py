@@ -3,18 +3,18 @@
 from __future__ import annotations
 
 import threading
-from collections.abc import Callable, Iterable
+from collections.abc import Callable, Iterable, Sequence
 from typing import TYPE_CHECKING, Any
 
 from ._blocking import finish
-from ._caught_errors import raise_stored_error
 from ._durations import Duration
-from ._journal import LOOP_PREFIX, ROUND_PREFIX, Json, prefixed, require_name
+from ._journal import FRESH, LOOP_PREFIX, ROUND_PREFIX, Json, prefixed, require_name
 from ._outputs import Gather
 from ._payloads import to_json
-from ._step_call import StepCall
-from ._step_values import fits_node, outcome, parameter_type, value_type
-from ._steps import repeatable, resolved, run_step
+from ._policy import require_retired
+from ._step_call import StepCall, resolved
+from ._step_values import Codec, fits_node, parameter_type, value_type
+from ._steps import repeatable, run_step
 from ._values import write_value
 from ._verdicts import Reject
 from ._waits import begin_wait, end_wait, suspend
@@ -33,7 +33,9 @@ async def gather(
     combine: Callable[[Any], object],
     timeout: Duration | None,
     require_success: bool,
+    retired: Sequence[str],
 ) -> Any:
+    require_retired(retired)
     results_type, wanted = parameter_type(call, combine), value_type(call, combine)
     require_name(name)
     call.journal.gathers.add(stored_name := call.stored_name(name))
@@ -50,11 +52,11 @@ async def gather(
                 f"the results of the gather {name!r} were too large to keep while another gather ran; "
                 "run the gathers one after another"
             )
-        results = outcome(call, name, {"value": to_json(ended["results"])}, results_type)
+        results = Codec(call, name, results_type).read({"value": to_json(ended["results"]), FRESH: True})
         return await resolved(call, combine(results))
 
     with repeatable(call):
-        raise_stored_error(call, name)
+        call.journal.rule.replay(call, name)
         if not (kept or call.stored(name) or call.attempt.gather == stored_name):
             await suspend(
                 call, Gather(parts, timeout=timeout, require_success=require_success, name=stored_name)
@@ -62,7 +64,7 @@ async def gather(
         end_wait(call)
         with call.attempt.running(call.round):
             function = (lambda: finish(combined())) if call.blocking else combined
-            return await run_step(call, name, function, wanted)
+            return await run_step(call, name, function, Codec(call, name, wanted, retired))
 
 
 async def keep_last_results(call: StepCall) -> None:

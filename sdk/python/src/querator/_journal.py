@@ -3,15 +3,14 @@
 from __future__ import annotations
 
 import hashlib
-import re
 from concurrent.futures import Future
 from dataclasses import dataclass, field
 from threading import Thread
 from typing import TYPE_CHECKING, Any
 
 if TYPE_CHECKING:
-    from ._branches import Branch
-    from ._caught_errors import StepError
+    from ._error_rule import ErrorRule
+    from ._step_call import RunningStep
 
 Json = dict[str, Any]
 Key = tuple[str, bool]
@@ -22,7 +21,11 @@ RECORDS_MAX = 10_000
 BYTES_MAX = 16 << 20
 LOOP_PREFIX = "querator:loop:"
 ROUND_PREFIX = "querator:round:"
-_AUXILIARY = re.compile(r"(querator:round:.*?/\d+/)?(querator:(?!round:)|deadline:|first:)")
+ATTEMPTS_PREFIX = "querator:attempts:"
+UNREADABLE = "querator:unreadable"
+DJANGO_HISTORY = "django.tasks"
+FRESH = "fresh"
+"""Marks a record in the journal that this attempt has written."""
 
 
 def prefixed(prefix: str, name: str) -> str:
@@ -73,7 +76,8 @@ class Round:
 class Journal:
     """The attempt's lock guards changes. A job without steps has no journal."""
 
-    def __init__(self) -> None:
+    def __init__(self, rule: ErrorRule) -> None:
+        self.rule = rule
         self.pages: dict[str, Future[Json]] = {}
         """Concurrent steps share the calls that list the checkpoints."""
         self.records: dict[Key, Json] = {}
@@ -84,19 +88,11 @@ class Journal:
         self.gathers_in_threads = False
         self.round: Round | None = None
         """The round of the loop that is running."""
-        self.errors: dict[str, list[StepError]] = {}
-        """By step, the errors that the handler has received in this attempt."""
-        self.unstored_errors: list[StepError] = []
-        self.error_count = 0
-        self.failed_branch: Branch | None = None
-        self.inexact_copy: StepError | None = None
-        """An error that was raised again with another class, until the handler makes its next call."""
-        self.successes = 0
-        """How many steps have returned a value, including stored ones."""
-        self.waits = 0
-        """How many waits have ended."""
         self.unstored_steps = 0
-        self.has_run_step = False
+        self.saved_types: dict[str, Any] = {}
+        """By name, the types that the handler has declared in `saved`."""
+        self.blocking_step: tuple[RunningStep, list[Thread]] | None = None
+        """The step that the handler's own thread is running, and the threads that are older than it."""
         self._written_count = 0
         self._written_bytes = 0
         self._by_round: dict[tuple[str, int], set[Key]] = {}
@@ -113,14 +109,7 @@ class Journal:
             self._count(self.records.pop(key), -1)
         for key in finished.keys:
             self.names.pop(key, None)
-            if not key[1]:
-                self.errors.pop(key[0], None)
-
-    def has_called(self, stored_name: str) -> bool:
-        return (stored_name, False) in self.names or stored_name in self.errors
-
-    def has_called_all_stored_steps(self) -> bool:
-        return all(signal or self.has_called(name) or _AUXILIARY.match(name) for name, signal in self.records)
+        self.rule.forget(finished)
 
     def is_full(self, with_signals: bool) -> bool:
         """Before version 0.5.0, a node counts steps and signals together."""

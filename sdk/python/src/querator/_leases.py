@@ -15,6 +15,7 @@ from ._errors import QueratorError, ends_worker
 from ._gathering import ITEMS_MAX
 from ._items import Cancelled, CancelReason, Item
 from ._log import warn
+from ._queue_limits import QueueLimits
 from ._threads import post
 
 _INTERVAL_SECONDS_MIN = 0.05
@@ -88,6 +89,7 @@ class LeaseKeeper:
         self._connection = connection
         self._queue = queue
         self._spawn = spawn
+        self._limits = QueueLimits(connection)
         self._leases: set[Lease] = set()
         # One timer serves all leases, because most are dropped long before they are due.
         self._timer: asyncio.TimerHandle | None = None
@@ -141,6 +143,8 @@ class LeaseKeeper:
 
     async def _step_call(self, lease: Lease, name: str, fields: Json) -> Json:
         """Repeats the call only while the lease is held, because the next worker can get the same id."""
+        if name == "queues.info":
+            return await self._limits.settings(self._queue)
         item, give_up_at = lease.item, time.monotonic() + _STEP_CALL_SECONDS
         fields = {"queue_name": self._queue, "id": item.id, **fields}
         call = Call(name, fields, persistent=True, partition=(self._queue, item.partition))

@@ -4,51 +4,55 @@ import functools
 import inspect
 import operator
 import threading
-from collections.abc import Callable
+from collections.abc import Callable, Sequence
 from typing import Any, get_args, get_origin
 
-from ._caught_errors import note_next_call, store_errors
 from ._handles import mentions_handle
 from ._journal import LOOP_PREFIX, Json, Round, require_name
 from ._outputs import Again, Done, Split
-from ._payload_types import UNIONS
-from ._step_call import StepCall, in_round
-from ._step_values import encode, outcome
-from ._steps import begin, resolved
+from ._payload_types import UNIONS, options_of
+from ._policy import require_retired
+from ._step_call import StepCall, in_round, resolved
+from ._step_values import Codec
+from ._steps import begin
 from ._values import annotation_of, require_json_type
 
 _NAME_BYTES_MAX = 128
 
 
-async def loop(call: StepCall, name: str, body: Callable[[Any], object], initial: object) -> Any:
+async def loop(
+    call: StepCall, name: str, body: Callable[[Any], object], initial: object, retired: Sequence[str]
+) -> Any:
+    require_retired(retired)
     require_name(name, _NAME_BYTES_MAX)
     if not callable(body):
         raise TypeError(f"a loop needs a function that takes the state and runs one round, not {body!r}")
     state_type, result_type = _types_of(call, name, body)
-    is_handlers_thread = call.blocking and threading.get_ident() == call.attempt.thread
-    older_threads = frozenset(threading.enumerate()) if is_handlers_thread else None
+    states = Codec(call, name, state_type, retired, "loop", is_state=True)
+    results = Codec(call, name, result_type, retired, "loop")
+    older_threads = frozenset(threading.enumerate()) if call.is_in_handlers_thread() else None
     _enter(call, Round(call.journal, name, 0, None))
     try:
         await begin(call, name)
         if not call.attempt.can_loop:
             call.fail(RuntimeError("item.loop needs Querator 0.5.0 on every node"))
         record = LOOP_PREFIX + name
-        stored = call.stored(record) or await call.write(
-            record, value=encode(call, name, initial, state_type), round=1
-        )
+        stored = call.stored(record) or await call.write(record, value=states.write(initial), round=1)
         while True:
-            if stored["round"] > 1:
-                _note_finished_round(call)
+            if stored["round"] > 1:  # A replay cannot see what a finished round did.
+                call.journal.rule.note_progress(call, steps=1, waits=1)
             if stored.get("finished"):
-                return outcome(call, name, stored, result_type)
+                return results.read(stored)
             current = call.journal.round = Round(call.journal, name, stored["round"], older_threads)
-            returned = await _run_round(call, current, body, outcome(call, name, stored, state_type))
+            returned = await _run_round(call, current, body, states.read(stored))
             if isinstance(returned, Done | Split):
                 call.reject_unstorable(name, "return Done or Split from the handler, after the loop")
             if isinstance(returned, Again):
-                fields: Json = {"value": encode(call, name, returned.state, state_type)}
+                fields: Json = {"value": states.write(returned.state)}
             else:
-                fields = {"value": encode(call, name, returned, result_type), "finished": True}
+                if result_type == state_type or type(returned) in options_of(state_type):
+                    results.carried = states.carried
+                fields = {"value": results.write(returned), "finished": True}
             stored = await call.write(record, round=current.number + 1, **fields)
             with call.attempt.lock:
                 call.journal.forget(current)
@@ -76,17 +80,12 @@ async def _run_round(call: StepCall, current: Round, body: Callable[[Any], objec
     while running := call.attempt.running_in(current):
         await call.answer(running[0])
     call.item.raise_if_cancelled()
-    note_next_call(call, current.loop)
+    call.journal.rule.note_call(call, current.loop)
     call.attempt.require_open()  # The function may have caught the exception of a wait.
-    await store_errors(call)
+    if call.attempt.async_calls:
+        call.attempt.async_calls.require_none_dropped(call)
+    await call.journal.rule.flush(call)
     return returned
-
-
-def _note_finished_round(call: StepCall) -> None:
-    """A replay cannot see the steps and waits of a finished round, so it assumes that there were some."""
-    with call.attempt.lock:
-        call.journal.successes += 1
-        call.journal.waits += 1
 
 
 def _types_of(call: StepCall, name: str, body: Callable[[Any], object]) -> tuple[Any, Any]:

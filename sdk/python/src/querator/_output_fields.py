@@ -4,9 +4,10 @@ import json
 from collections.abc import Iterable
 from typing import Any
 
+from ._arrival import UNDECLARED, loss_in
 from ._connection import Json
 from ._durations import as_text
-from ._items import NewItem, write_item
+from ._items import Item, NewItem, write_item
 from ._outputs import Done, Gather, Split
 from ._producing import traced
 from ._strict import warn_once
@@ -17,22 +18,22 @@ from ._verdicts import Reject
 _ITEMS_MAX = 10_000
 
 
-def write_output(output: Done | Split, trace: Carrier, keeps_result: bool) -> Json:
+def write_output(output: Done | Split, trace: Carrier, item: Item[Any]) -> Json:
     """Returns the request fields."""
     if isinstance(output, Split):
-        return _write_split(output, trace)
-    result = _write_result(output, keeps_result)
+        return _write_split(output, trace, item)
+    result = _write_result(output, item)
     fields: Json = {"result": result} if result else {}
     if output.then and (then := _write_items(output.then, trace)):
         fields["then"] = then
     return fields
 
 
-def _write_result(done: Done, keeps_result: bool) -> str:
+def _write_result(done: Done, item: Item[Any]) -> str:
     try:
-        return _write_or_reject("result", done.result, done._type)
+        return _write_or_reject(item, "result", done.result, done._type or UNDECLARED)
     except Reject:
-        if keeps_result:
+        if item._attempt.keeps_result:
             raise
     warn_once(
         "a result that cannot be stored is dropped, because its queue keeps no results",
@@ -41,17 +42,21 @@ def _write_result(done: Done, keeps_result: bool) -> str:
     return ""
 
 
-def _write_or_reject(name: str, value: object, wanted: Any = Any) -> str:
+def _write_or_reject(item: Item[Any], name: str, value: object, wanted: Any = Any) -> str:
+    policy, is_read = item._attempt.policy, item._attempt.keeps_result or name == "memo"
     try:
-        return write_value(name, value, wanted)
+        text = write_value(name, value, Any if wanted is UNDECLARED else wanted, policy.named_zones)
+        if is_read and (loss := loss_in(value, text, wanted, name)):
+            loss.refuse_or_warn(policy, item.kind, f"the {name}")
+        return text
     except (TypeError, ValueError, RecursionError) as error:  # A retry would repeat the work, and fail again.
         raise Reject(
             f"{type(error).__name__}: {error}; the task has run, but its {name} cannot be stored"
         ) from error
 
 
-def _write_split(split: Split, trace: Carrier) -> Json:
-    fields = {"memo": _write_or_reject("memo", split.memo), "parts": _write_items(split.parts, trace)}
+def _write_split(split: Split, trace: Carrier, item: Item[Any]) -> Json:
+    fields = {"memo": _write_or_reject(item, "memo", split.memo), "parts": _write_items(split.parts, trace)}
     fields["require_success"] = bool(split.require_success)
     if isinstance(split, Gather):
         fields["gather"] = split.name

@@ -23,7 +23,7 @@ class Done:
     _: KW_ONLY
     then: Iterable[NewItem] = ()
     """Up to 10,000 items, which are added exactly once if this worker completes the item."""
-    _type = cast(object, Any)  # The return annotation of a task. Without an annotation, this is not a field.
+    _type = cast(object, None)  # The return annotation of a task. Without an annotation, this is not a field.
 
     def __post_init__(self) -> None:
         self.then = list(self.then)

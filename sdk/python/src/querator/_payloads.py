@@ -5,14 +5,17 @@ import dataclasses
 import functools
 import json
 import re
+from collections.abc import Callable
 from datetime import date, datetime
 from decimal import Decimal
 from enum import Enum
 from typing import Any, Literal, get_args, get_origin
 from uuid import UUID
+from zoneinfo import ZoneInfo
 
 from . import _pydantic
 from ._handles import HANDLE_KEY, HANDLE_KINDS, is_handle
+from ._misfits import located, misfit_of, noted
 from ._payload_types import (
     LISTS,
     MAPS,
@@ -124,6 +127,17 @@ to_json = json.JSONEncoder(
 ).encode
 
 
+def _as_json_with_zone(value: Any) -> object:
+    if isinstance(value, datetime) and isinstance(value.tzinfo, ZoneInfo) and value.tzinfo.key:
+        return f"{value.isoformat()}[{value.tzinfo.key}]"
+    return _as_json(value)
+
+
+to_json_with_zones = json.JSONEncoder(
+    ensure_ascii=False, allow_nan=False, separators=(",", ":"), default=_as_json_with_zone
+).encode
+
+
 def decode(data: bytes, encoding: str, wanted: Any) -> Any:
     if wanted is bytes:
         return data
@@ -135,7 +149,7 @@ def decode(data: bytes, encoding: str, wanted: Any) -> Any:
     if wanted is Any:
         return _parse(data)
     if _pydantic.is_model(wanted):
-        return _pydantic.load(wanted, data)
+        return _built("payload", wanted, _pydantic.load, wanted, data)
     try:
         return convert(parse_for(data, wanted), wanted)
     except ValueError:
@@ -193,7 +207,7 @@ def _convert(value: Any, wanted: Any, path: str) -> Any:
     if base is Decimal and type(value) is int:
         return Decimal(value)
     if isinstance(value, str) and base in FROM_TEXT:
-        return FROM_TEXT[base](value)
+        return _built(path, base, FROM_TEXT[base], value)
     element = arguments[-1] if arguments else Any
     if isinstance(value, list) and base in LISTS:
         return [_convert(each, element, f"{path}[{index}]") for index, each in enumerate(value)]
@@ -211,11 +225,19 @@ def _convert(value: Any, wanted: Any, path: str) -> Any:
     if is_handle(base) and isinstance(value, base):
         return value
     if _pydantic.is_model(base):
-        return _pydantic.load(base, json.dumps(value))
+        return _built(path, base, _pydantic.load, base, json.dumps(value))
     if isinstance(base, type(Enum)) or (base is float and type(value) is int):
-        return wanted(value)
+        return _built(path, base, wanted, value)
     expected = wanted.__name__ if isinstance(wanted, type) else wanted
     raise ValueError(f"{path} must be {expected}, not {type(value).__name__}")
+
+
+def _built(path: str, wanted: Any, build: Callable[..., object], *arguments: object) -> Any:
+    try:
+        return build(*arguments)
+    except Exception as error:
+        located(error, path, wanted)
+        raise
 
 
 def _key(text: str, wanted: Any, path: str) -> Any:
@@ -256,12 +278,13 @@ def _best_fitting(value: Any, options: tuple[Any, ...], path: str) -> Any:
         try:
             fits.append(_convert(value, option, path))
         except (ValueError, TypeError, ArithmeticError) as problem:
-            problems.append(str(problem))
+            problems.append((str(problem), misfit_of(problem, "payload")))
         else:
             if not has_fields(option):
                 break
     if not fits:
-        raise ValueError("; or ".join(problems))
+        texts, misfits = zip(*problems, strict=True)
+        raise noted(ValueError("; or ".join(texts)), "; or ".join(misfits))
     if len(fits) == 1:
         return fits[0]
     best, second, *_ = sorted(fits, key=lambda each: _distance(value, each))
@@ -316,7 +339,11 @@ def _record(value: dict[str, Any], wanted: Any, path: str) -> Any:
         for name, each in types.items()
         if name in value and name not in later
     }
-    record = wanted(**given)
+    try:
+        record = wanted(**given)
+    except Exception as error:
+        located(error, path, wanted)
+        raise
     # A class with `__post_init__` computes its own `init=False` fields.
     if later and not hasattr(wanted, "__post_init__"):
         for name in value.keys() & later:

@@ -95,13 +95,19 @@ def knows(model: Any, key: str) -> bool:
     return names is None or key in names
 
 
+def keeps(model: Any, key: str) -> bool:
+    """Like `knows`, but false for a key that the model has chosen to ignore."""
+    names = _known_keys(model, ("allow",))
+    return names is None or key in names
+
+
 @functools.lru_cache(maxsize=1024)
-def _known_keys(model: Any) -> set[str] | None:
+def _known_keys(model: Any, accepting: tuple[str, ...] = ("allow", "ignore")) -> set[str] | None:
     checks = getattr(model, "__pydantic_decorators__", None)
     if (
         checks is None
         or model.__pydantic_root_model__
-        or model.model_config.get("extra") in ("allow", "ignore")
+        or model.model_config.get("extra") in accepting
         or any(each.info.mode != "after" for each in checks.model_validators.values())
     ):
         return None

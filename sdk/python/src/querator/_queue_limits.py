@@ -17,7 +17,7 @@ class QueueLimits:
 
     def __init__(self, connection: Connection) -> None:
         self._connection = connection
-        self._lookups: dict[str, tuple[float, asyncio.Task[Json | None]]] = {}
+        self._lookups: dict[str, tuple[float, asyncio.Task[Json]]] = {}
 
     async def attempts(self, queue: str) -> int | None:
         """The result is 0 if retries are not limited, and `None` if the worker cannot find out."""
@@ -37,13 +37,18 @@ class QueueLimits:
         return not any(0 < limit < _PREFETCH_ATTEMPTS_MIN for limit in attempts)
 
     async def _info(self, queue: str) -> Json | None:
+        return (await self.settings(queue)).get("info")
+
+    async def settings(self, queue: str) -> Json:
+        """Has the queue's definition as `info`, or else says whether the call is `forbidden`."""
         now = time.monotonic()
         if queue not in self._lookups or now >= self._lookups[queue][0]:
             self._lookups[queue] = (now + _AGE_SECONDS_MAX, asyncio.create_task(self._look_up(queue)))
         return await asyncio.shield(self._lookups[queue][1])
 
-    async def _look_up(self, queue: str) -> Json | None:
+    async def _look_up(self, queue: str) -> Json:
         try:
-            return await self._connection.send(Call("queues.info", {"queue_name": queue}), _CALL_SECONDS)
-        except QueratorError:  # A worker does not need the permission for this call.
-            return None
+            info = await self._connection.send(Call("queues.info", {"queue_name": queue}), _CALL_SECONDS)
+        except QueratorError as error:  # A worker does not need the permission for this call.
+            return {"forbidden": error.code == 403}
+        return {"info": info}

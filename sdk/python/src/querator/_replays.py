@@ -16,7 +16,7 @@ from typing import Any
 
 from ._fake_checkpoints import answered
 from ._items import Item
-from ._journal import LOOP_PREFIX, ROUND_PREFIX, Json, Key
+from ._journal import LOOP_PREFIX, ROUND_PREFIX, UNREADABLE, Json, Key
 from ._step_call import StepCall, in_step
 from ._verdicts import Verdict
 
@@ -60,6 +60,8 @@ class History:
 
     def note_write(self, request: Json, stored: Json) -> None:
         name = request["name"]
+        if name == UNREADABLE:
+            return
         if "querator:failed:" in name:
             start = self._calls_before_error.setdefault(name, len(self.calls))
             if stored["value"] == "null":
@@ -73,7 +75,7 @@ class History:
     def note_errors(self, item: Item[Any]) -> None:
         """An error that the handler catches just before it returns is never stored."""
         journal = item._attempt.journal
-        self.errors = {name: errors[-1].error for name, errors in journal.errors.items()} if journal else {}
+        self.errors = journal.rule.take_errors() if journal else {}
 
     def replays(self, verdict: Verdict) -> Iterator["Replay"]:
         """`verdict` is that of the job's latest attempt."""

@@ -54,6 +54,7 @@ async def wait_for_result(
     timeout: Duration | None,
     on_progress: Callable[[str], object] | None,
     returns: Any = Any,
+    check_kind: Callable[[str], None] | None = None,
 ) -> Any:
     deadline = math.inf if timeout is None else time.monotonic() + seconds("timeout", timeout)
     # The first call for progress returns at once, with the token for the next.
@@ -74,6 +75,8 @@ async def wait_for_result(
             fields["seen"] = seen
         answer = await call("queue.wait", fields)
         item, state, seen = answer.get("item", {}), answer["state"], answer.get("seen", "")
+        if check_kind and item.get("id"):
+            check_kind(item.get("kind", ""))
         if state == "completed":
             return read_typed(item.get("result", ""), returns)
         if state == "dead":

@@ -3,7 +3,9 @@
 import random
 from dataclasses import dataclass, replace
 
+from ._durations import parse
 from ._error_text import members
+from ._journal import Json
 from ._verdicts import GiveBack, RetryLater, Verdict, error_text
 
 _DOUBLINGS_MAX = 64
@@ -34,11 +36,23 @@ class Retries:
             return Verdict("reject", error=error_text(verdict), cause=verdict.cause)
         if self.delay is None or verdict.delay is not None:
             return verdict
-        delay = self.delay * 2 ** min(attempt - 1, _DOUBLINGS_MAX)
-        return replace(verdict, delay=min(delay, self.delay_max) * random.uniform(0.9, 1))
+        return replace(verdict, delay=_back_off(attempt, self.delay, 2, self.delay_max))
 
     def _lists(self, error: BaseException) -> bool:
         if self.retry_on is None or isinstance(error, (*self.retry_on, RetryLater, GiveBack)):
             return True
         inner = members(error)
         return bool(inner) and all(map(self._lists, inner))
+
+
+def step_delay(errors: int, of_task: Retries | None, queue: Json) -> float:
+    """The back-off after a step's error. A node applies none, because the job is given back."""
+    if of_task and of_task.delay is not None:
+        return _back_off(errors, of_task.delay, 2, of_task.delay_max)
+    first = parse(queue.get("retry_delay", "1s"))
+    longest = parse(queue.get("retry_delay_max") or queue.get("expire_timeout", "1h"))
+    return _back_off(errors, first, queue.get("retry_factor", 2), longest)
+
+
+def _back_off(errors: int, first: float, factor: float, longest: float) -> float:
+    return min(first * factor ** min(errors - 1, _DOUBLINGS_MAX), longest) * random.uniform(0.9, 1)

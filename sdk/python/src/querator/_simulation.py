@@ -9,7 +9,7 @@ from contextlib import ExitStack
 from typing import Any, NamedTuple
 
 from ._async_client import AsyncClient
-from ._attempt import Wait
+from ._attempt import StepRetry, Wait
 from ._client import Client
 from ._connection import Json
 from ._durations import Duration, seconds
@@ -79,23 +79,38 @@ class Simulation:
         """The number and the verdict of each job's latest attempt."""
         self._crashed: set[tuple[FakeJob, str]] = set()
         self._fruitless: Counter[FakeJob] = Counter()
+        self._exit = ExitStack()
+        self._is_entered = False
+        self.deploy(*workers)
+
+    def deploy(self, *workers: Tasks | Worker) -> None:
+        """Replaces all workers and keeps the jobs, to test new code with the jobs that old code has begun.
+
+        Do not combine it with `compare_replays` if the new code has other steps.
+        """
         self._workers = [each.worker() if isinstance(each, Tasks) else each for each in workers]
         self._handlers = {queue: each._handlers for each in self._workers for queue in each._handlers.queues}
-        self._exit = ExitStack()
         for worker in self._workers:
             for declaration in worker._plan.declarations:
                 self.client._run_calls(declaration.apply)
         for queue in self._handlers.keys() - self._jobs.settings.keys():
             self.client.put_queue(queue, keep=86400)
+        if self._is_entered:
+            self._connect_tasks()
 
-    def __enter__(self) -> "Simulation":
+    def _connect_tasks(self) -> None:
         for tasks in (each for worker in self._workers for each in worker._tasks):
             self._exit.callback(setattr, tasks, "_async_client", tasks._async_client)
             self._exit.callback(setattr, tasks, "_client", tasks._client)
             tasks.client = self.client
+
+    def __enter__(self) -> "Simulation":
+        self._is_entered = True
+        self._connect_tasks()
         return self
 
     def __exit__(self, *_: object) -> None:
+        self._is_entered = False
         self._exit.close()
 
     def run(self, duration: Duration | None = None) -> None:
@@ -192,6 +207,8 @@ class Simulation:
         with self._jobs.lock:
             if fields.get("of_failed_job"):  # A comparison also reads these after the job has ended.
                 return self._failed_steps(job)
+            if call == "queues.info":
+                return answered({"info": self.fake._queue_info(job.queue, fields)})
             if job.ended or job.is_cancelled:
                 item.cancel_message = job.error
                 item._cancel("lease-lost")
@@ -205,7 +222,10 @@ class Simulation:
                 self._histories[job.checkpoints].note_write(fields, answer.result())
             # A handler may save the same value at every start, and must get past it the second time.
             write = (job, repr({**fields, "releases": 0}))
-            if self._crash_after_steps and call == "queue.checkpoint" and write not in self._crashed:
+            # A crash after a write that only explains the attempt's ending would undo that ending.
+            is_diagnosis = item._attempt.is_concluded and item._attempt.policy.since_0_6
+            may_crash = self._crash_after_steps and call == "queue.checkpoint" and not is_diagnosis
+            if may_crash and write not in self._crashed:
                 self._crashed.add(write)
                 item._cancel("lease-lost")
                 raise Cancelled("lease-lost")
@@ -240,7 +260,8 @@ class Simulation:
             if verdict.action == "retry" and verdict.cause is not None:
                 warn_of(item, "handler failed", verdict.cause)
             self._jobs.settle(job, handlers.limited(item, verdict), result.output)
-            self._fruitless[job] += verdict.action in ("retry", "release")
+            if not isinstance(item._attempt.ending, StepRetry):  # The step's own attempts bound these.
+                self._fruitless[job] += verdict.action in ("retry", "release")
         if self._fruitless[job] >= _FRUITLESS_DELIVERIES_MAX:
             raise RuntimeError(
                 f"a job of the kind {item.kind!r} never ends: {verdict.error or 'it is given back'}"

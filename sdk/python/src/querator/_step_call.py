@@ -3,18 +3,24 @@
 from __future__ import annotations
 
 import copy
+import inspect
+import os
 import threading
-from collections.abc import Iterator
+from collections.abc import Callable, Iterator
 from concurrent.futures import Future
 from contextlib import contextmanager
 from contextvars import ContextVar
-from dataclasses import dataclass
 from typing import TYPE_CHECKING, Any, NoReturn, TypeVar
 
 from ._attempt import Suspended, running_item, shielded
+from ._caught_errors import CaughtErrors
+from ._error_text import leaves_of
 from ._errors import QueratorError
-from ._journal import LOOP_PREFIX, ROUND_PREFIX, Journal, Json, Key, Round, prefixed
+from ._journal import FRESH, LOOP_PREFIX, ROUND_PREFIX, Journal, Json, Key, Round, prefixed
+from ._log import warn_of
 from ._parts import read_value
+from ._payloads import to_json
+from ._step_errors import StepErrors
 from ._verdicts import Reject
 
 if TYPE_CHECKING:
@@ -25,13 +31,61 @@ T = TypeVar("T")
 _LIMIT_ERRORS = ("name is invalid;", "value is invalid;")
 
 
-@dataclass
 class RunningStep:
-    call: StepCall
-    outermost: str
-    """The stored name of this step, or of the outermost step that contains it."""
-    unwound: bool = False
+    """One run of a step's function."""
+
+    unwound = False
     """The attempt has ended inside the step, so what the step returns or raises is not its outcome."""
+    has_returned = False
+
+    def __init__(self, call: StepCall, name: str) -> None:
+        self.call = call
+        self.name = name
+        self.outermost: str = call.enclosing.outermost if call.enclosing else call.stored_name(name)
+        """The stored name of this step, or of the outermost step that contains it."""
+        self.inner_errors: list[Exception] = []
+        """The errors of the steps inside it. The first becomes its own, whatever its function catches."""
+
+    async def run(self, function: Callable[[], object]) -> object:
+        call, journal, value = self.call, self.call.journal, None
+        token, outer = in_step.set(self), journal.blocking_step
+        owns_threads = call.attempt.policy.since_0_6 and call.is_in_handlers_thread()
+        if owns_threads:
+            journal.blocking_step = self, threading.enumerate()
+        try:
+            value = await resolved(call, function())
+        except BaseException as error:
+            if not self.inner_errors or not _is_unwinding(error):
+                raise
+        finally:
+            in_step.reset(token)
+            if owns_threads:
+                journal.blocking_step = outer
+            if call.item.cancelled == "max-runtime":
+                message = "a step ran past max_runtime, so it is not stored and will run again"
+                warn_of(call.item, f"{message}; raise max_runtime or divide the step", step=self.name)
+            if self.unwound:
+                call.unwind()
+        with call.attempt.lock:
+            self.has_returned = not self.inner_errors
+        if self.inner_errors:
+            raise self.inner_errors[0]
+        return value
+
+
+def _is_unwinding(error: BaseException) -> bool:
+    return any(isinstance(each, Suspended) for each in leaves_of(error))
+
+
+async def resolved(call: StepCall, value: object) -> object:
+    """Awaits what a function of the handler has returned."""
+    if not inspect.isawaitable(value):
+        return value
+    if call.blocking:
+        if inspect.iscoroutine(value):
+            value.close()
+        call.fail(TypeError("the function is async; use await item.once_async, gather_async or loop_async"))
+    return await value
 
 
 in_step: ContextVar[RunningStep | None] = ContextVar("querator_step", default=None)
@@ -45,12 +99,24 @@ class StepCall:
         self.item = item
         self.attempt = item._attempt
         self.blocking = blocking
-        with self.attempt.lock:
-            self.journal = self.attempt.journal = self.attempt.journal or Journal()
-        step = in_step.get()
-        self.enclosing: RunningStep | None = step if step and step.call.item is item else None
+        self.journal: Journal = self.attempt.journal or self._new_journal()
+        self.enclosing: RunningStep | None = self._callers_step()
         self.round: Round | None = self.enclosing.call.round if self.enclosing else self._callers_round()
         self._claimed: list[Key] = []
+
+    def _new_journal(self) -> Journal:
+        journal = Journal(StepErrors() if self.attempt.policy.since_0_6 else CaughtErrors())
+        with self.attempt.lock:
+            self.attempt.journal = self.attempt.journal or journal
+            return self.attempt.journal
+
+    def _callers_step(self) -> RunningStep | None:
+        if (inherited := in_step.get()) and inherited.call.item is self.item:
+            return inherited
+        if not (running := self.journal.blocking_step) or running_item.get(None) is self.item:
+            return None
+        step, older_threads = running
+        return None if threading.current_thread() in older_threads else step
 
     def _callers_round(self) -> Round | None:
         if (inherited := in_round.get()) and inherited.journal is self.journal:
@@ -64,6 +130,17 @@ class StepCall:
                 "with contextvars.copy_context().run, and note that loops cannot be nested or concurrent"
             )
         return current
+
+    def is_in_handlers_thread(self) -> bool:
+        return self.blocking and threading.get_ident() == self.attempt.thread
+
+    def require_own_process(self) -> None:
+        """A forked process has a copy of the item, but not the worker's thread that makes its calls."""
+        if os.getpid() != self.attempt.process:
+            raise RuntimeError(
+                "checkpoints cannot be used in a process that the handler has started; call the pool "
+                "inside a step, as in item.once(name, lambda: pool.submit(work).result())"
+            )
 
     def outside_rounds(self) -> StepCall:
         """The same call, for the records that outlast a round."""
@@ -82,6 +159,9 @@ class StepCall:
         key, names = (name if signal else self.stored_name(name), signal), self.journal.names
         if not self.enclosing or self.enclosing.unwound:  # A step that is finishing can still save.
             self.attempt.require_open()
+        elif self.enclosing.inner_errors:
+            self.attempt.has_refused_call = True
+            raise Suspended
         if self.round and self.round.ended and not self.enclosing:
             self.reject(f"{name!r} cannot start, because its round has ended; wait for it inside the round")
         with self.attempt.lock:
@@ -110,6 +190,7 @@ class StepCall:
 
     async def load(self) -> None:
         if not self.attempt.loaded:
+            self.require_own_process()
             records = await self._list(self.journal.pages)
             with self.attempt.lock:
                 if not self.attempt.loaded:
@@ -158,9 +239,26 @@ class StepCall:
             stored = await self.answer(self.attempt.send("queue.checkpoint", request))
             if stored.get("round", 0) != request.get("round", 0):
                 self.fail(RuntimeError(f"the node has stored {name!r} for another round; is it too old?"))
+            if stored.get("value") == fields.get("value"):
+                stored = {**stored, FRESH: True}
             with self.attempt.lock:
                 self.journal.put((request["name"], "timed_out" in fields), stored)
         return stored
+
+    async def write_diagnosis(self, name: str, record: Json | None) -> None:
+        """Stores why the attempt ends. A write that fails must not change how it ends."""
+        if self.stored(name) or not self.journal.is_full(with_signals=not self.attempt.can_loop):
+            request = self.request(name, value=to_json(record), replace=True)
+            try:
+                await self.answer(self.attempt.send("queue.checkpoint", request))
+            except QueratorError as error:
+                warn_of(self.item, "cannot store why the attempt has ended", name=name, error=str(error))
+
+    async def queue_settings(self) -> Json | None:
+        """The declared settings if the worker may not read the real ones, or `None` if no node answered."""
+        with self.calling_node():
+            answer = await self.answer(self.attempt.send("queues.info", {}))
+        return self.attempt.policy.declared if answer.get("forbidden") else answer.get("info")
 
     async def answer(self, future: Future[T]) -> T:
         return future.result() if self.blocking else await shielded(future)

@@ -3,17 +3,14 @@
 from __future__ import annotations
 
 from collections.abc import Awaitable, Callable, Iterable, Sequence
-from contextlib import suppress
 from datetime import datetime
 from typing import TYPE_CHECKING, Any, TypeVar, cast, overload
 
 from . import _joins, _loops, _steps, _waits
-from ._attempt import Suspended
 from ._blocking import finish
-from ._caught_errors import settle_errors
 from ._durations import Duration
 from ._journal import key_of_step, require_name
-from ._outputs import Again, Gather
+from ._outputs import Again
 from ._step_call import StepCall
 
 if TYPE_CHECKING:
@@ -31,14 +28,40 @@ class StepMethods:
 
     @overload
     def once(
-        self, name: str, function: Callable[[], R], *, returns: type[R], attempts: int | None = None
+        self,
+        name: str,
+        function: Callable[[], R],
+        *,
+        returns: type[R],
+        attempts: int | None = None,
+        retired: Sequence[str] = (),
     ) -> R: ...
     @overload
-    def once(self, name: str, function: Callable[[], J], *, attempts: int | None = None) -> J: ...
-    @overload
-    def once(self, name: str, function: Callable[[], object], *, attempts: int | None = None) -> Any: ...
     def once(
-        self, name: str, function: Callable[[], object], *, returns: Any = None, attempts: int | None = None
+        self,
+        name: str,
+        function: Callable[[], J],
+        *,
+        attempts: int | None = None,
+        retired: Sequence[str] = (),
+    ) -> J: ...
+    @overload
+    def once(
+        self,
+        name: str,
+        function: Callable[[], object],
+        *,
+        attempts: int | None = None,
+        retired: Sequence[str] = (),
+    ) -> Any: ...
+    def once(
+        self,
+        name: str,
+        function: Callable[[], object],
+        *,
+        returns: Any = None,
+        attempts: int | None = None,
+        retired: Sequence[str] = (),
     ) -> Any:
         """Runs a step and stores its value, or returns the value that an earlier attempt has stored.
 
@@ -47,33 +70,37 @@ class StepMethods:
 
         The value is up to 1 MiB of JSON, or else the job is rejected. Every attempt, including the first,
         gets it decoded as `returns`, or as the function's return annotation, or else as plain JSON: a
-        dataclass from a lambda needs `returns`, or it becomes a dict. A `Reject` is stored too, and is raised
-        as a plain `Reject` in every attempt.
+        dataclass from a lambda needs `returns`. A `Reject` is stored too, and is raised as a plain `Reject`
+        in every attempt.
 
-        After any other exception, the job's next attempt runs the step again. If the handler catches the
-        exception and continues, a replay raises a copy of it instead.
+        With `strict="0.6"`, any other exception ends the attempt, whatever the handler catches, and the next
+        attempt runs the step again. With `attempts`, the job is given back with its back-off instead, and the
+        step's last error becomes its `Reject`. A value that would arrive changed rejects the job. If a stored
+        value no longer fits its type, the job is given back for a worker with other code.
 
-        With `attempts`, an exception ends the job's attempt whatever the handler catches. It becomes the
-        step's `Reject` once the step has failed that often, or in the job's last attempt.
+        `retired` lists the fields of stored values that the type no longer has, such as `"lines.tax"`.
         """
-        return finish(_steps.once(self._call(blocking=True), name, function, returns, attempts))
+        return finish(_steps.once(self._call(blocking=True), name, function, returns, attempts, retired))
 
     def save(self, name: str, value: object) -> None:
         """Stores or replaces a value, such as a cursor, and returns when it is durable.
 
-        A value that is saved inside a `loop` is discarded with its round.
+        A value that is saved inside a `loop` is discarded with its round. A value that is neither plain
+        JSON, a dataclass nor a model needs its type from an earlier call of `saved` with `returns`.
         """
         finish(_steps.save(self._call(blocking=True), name, value))
 
     @overload
-    def saved(self, name: str, default: None = None) -> Any: ...
+    def saved(self, name: str, default: None = None, *, retired: Sequence[str] = ()) -> Any: ...
     @overload
-    def saved(self, name: str, default: J) -> J: ...
+    def saved(self, name: str, default: J, *, retired: Sequence[str] = ()) -> J: ...
     @overload
-    def saved(self, name: str, default: D, *, returns: type[R]) -> R | D: ...
-    def saved(self, name: str, default: object = None, *, returns: Any = None) -> Any:
+    def saved(self, name: str, default: D, *, returns: type[R], retired: Sequence[str] = ()) -> R | D: ...
+    def saved(
+        self, name: str, default: object = None, *, returns: Any = None, retired: Sequence[str] = ()
+    ) -> Any:
         """The latest value of `save`, as plain JSON or decoded as `returns`. Without one, `default`."""
-        return finish(_steps.saved(self._call(blocking=True), name, default, returns))
+        return finish(_steps.saved(self._call(blocking=True), name, default, returns, retired))
 
     @overload
     def pause(self, name: str, duration: Duration | datetime) -> None: ...
@@ -119,6 +146,7 @@ class StepMethods:
         combine: Callable[[list[Any]], J],
         timeout: Duration | None = None,
         require_success: bool = False,
+        retired: Sequence[str] = (),
     ) -> J: ...
     @overload
     def gather(
@@ -129,6 +157,7 @@ class StepMethods:
         combine: Callable[[list[Any]], object] = list,
         timeout: Duration | None = None,
         require_success: bool = False,
+        retired: Sequence[str] = (),
     ) -> Any: ...
     def gather(
         self,
@@ -138,6 +167,7 @@ class StepMethods:
         combine: Callable[[list[Any]], object] = list,
         timeout: Duration | None = None,
         require_success: bool = False,
+        retired: Sequence[str] = (),
     ) -> Any:
         """Runs up to 10,000 parts in parallel, and waits for them as `pause` waits (Celery: chord).
 
@@ -146,19 +176,22 @@ class StepMethods:
         other arguments. Concurrent gathers of one job run one after another.
         """
         return finish(
-            _joins.gather(self._call(blocking=True), name, parts, combine, timeout, require_success)
+            _joins.gather(self._call(blocking=True), name, parts, combine, timeout, require_success, retired)
         )
 
-    def loop(self, name: str, function: Callable[[S], Again[S] | R], initial: S) -> R:
+    def loop(
+        self, name: str, function: Callable[[S], Again[S] | R], initial: S, *, retired: Sequence[str] = ()
+    ) -> R:
         """Calls `function(state)` for as long as it returns `Again(state)`, and returns its last value.
 
         Each round has its own step names. A finished round's checkpoints are discarded, and a replay resumes
         in the current round, so everything that later rounds need must be in the state. The state and the
         last value are up to 1 MiB of JSON, and are decoded as the function's annotations.
 
-        Only one round can take the value of a signal. Loops cannot be nested or concurrent.
+        Only one round can take the value of a signal. Loops cannot be nested or concurrent. A field at the
+        top of the state that this code does not know is carried over, unless it is `retired`.
         """
-        return cast(R, finish(_loops.loop(self._call(blocking=True), name, function, initial)))
+        return cast(R, finish(_loops.loop(self._call(blocking=True), name, function, initial, retired)))
 
     def step_key(self, name: str) -> str:
         """An idempotency key for a step: `origin/name`, or `origin/loop/round/name` inside a `loop`.
@@ -178,34 +211,55 @@ class StepMethods:
         *,
         returns: type[R],
         attempts: int | None = None,
+        retired: Sequence[str] = (),
     ) -> R: ...
     @overload
     async def once_async(
-        self, name: str, function: Callable[[], Awaitable[J]], *, attempts: int | None = None
+        self,
+        name: str,
+        function: Callable[[], Awaitable[J]],
+        *,
+        attempts: int | None = None,
+        retired: Sequence[str] = (),
     ) -> J: ...
     @overload
     async def once_async(
-        self, name: str, function: Callable[[], object], *, attempts: int | None = None
+        self,
+        name: str,
+        function: Callable[[], object],
+        *,
+        attempts: int | None = None,
+        retired: Sequence[str] = (),
     ) -> Any: ...
     async def once_async(
-        self, name: str, function: Callable[[], object], *, returns: Any = None, attempts: int | None = None
+        self,
+        name: str,
+        function: Callable[[], object],
+        *,
+        returns: Any = None,
+        attempts: int | None = None,
+        retired: Sequence[str] = (),
     ) -> Any:
         """`once` for async handlers. If the function returns an awaitable, that is awaited."""
-        return await _steps.once(self._call(blocking=False), name, function, returns, attempts)
+        return await _steps.once(self._call(blocking=False), name, function, returns, attempts, retired)
 
     async def save_async(self, name: str, value: object) -> None:
         """`save` for async handlers."""
         await _steps.save(self._call(blocking=False), name, value)
 
     @overload
-    async def saved_async(self, name: str, default: None = None) -> Any: ...
+    async def saved_async(self, name: str, default: None = None, *, retired: Sequence[str] = ()) -> Any: ...
     @overload
-    async def saved_async(self, name: str, default: J) -> J: ...
+    async def saved_async(self, name: str, default: J, *, retired: Sequence[str] = ()) -> J: ...
     @overload
-    async def saved_async(self, name: str, default: D, *, returns: type[R]) -> R | D: ...
-    async def saved_async(self, name: str, default: object = None, *, returns: Any = None) -> Any:
+    async def saved_async(
+        self, name: str, default: D, *, returns: type[R], retired: Sequence[str] = ()
+    ) -> R | D: ...
+    async def saved_async(
+        self, name: str, default: object = None, *, returns: Any = None, retired: Sequence[str] = ()
+    ) -> Any:
         """`saved` for async handlers."""
-        return await _steps.saved(self._call(blocking=False), name, default, returns)
+        return await _steps.saved(self._call(blocking=False), name, default, returns, retired)
 
     @overload
     async def pause_async(self, name: str, duration: Duration | datetime) -> None: ...
@@ -248,6 +302,7 @@ class StepMethods:
         combine: Callable[[list[Any]], J],
         timeout: Duration | None = None,
         require_success: bool = False,
+        retired: Sequence[str] = (),
     ) -> J: ...
     @overload
     async def gather_async(
@@ -258,6 +313,7 @@ class StepMethods:
         combine: Callable[[list[Any]], object] = list,
         timeout: Duration | None = None,
         require_success: bool = False,
+        retired: Sequence[str] = (),
     ) -> Any: ...
     async def gather_async(
         self,
@@ -267,27 +323,23 @@ class StepMethods:
         combine: Callable[[list[Any]], object] = list,
         timeout: Duration | None = None,
         require_success: bool = False,
+        retired: Sequence[str] = (),
     ) -> Any:
         """`gather` for async handlers. `combine` can be async too."""
-        return await _joins.gather(self._call(blocking=False), name, parts, combine, timeout, require_success)
+        return await _joins.gather(
+            self._call(blocking=False), name, parts, combine, timeout, require_success, retired
+        )
 
-    async def loop_async(self, name: str, function: Callable[[S], Awaitable[Again[S] | R]], initial: S) -> R:
+    async def loop_async(
+        self,
+        name: str,
+        function: Callable[[S], Awaitable[Again[S] | R]],
+        initial: S,
+        *,
+        retired: Sequence[str] = (),
+    ) -> R:
         """`loop` for async handlers."""
-        return cast(R, await _loops.loop(self._call(blocking=False), name, function, initial))
+        return cast(R, await _loops.loop(self._call(blocking=False), name, function, initial, retired))
 
     def _call(self, blocking: bool) -> StepCall:
         return StepCall(cast("Item[Any]", self), blocking)
-
-
-async def conclude(item: Item[Any], raised: BaseException | None, blocking: bool) -> None:
-    """Stores what the next attempt needs, after the handler and its steps have ended."""
-    call = StepCall(item, blocking)
-    if not item.cancelled:
-        with suppress(Suspended):  # The attempt's ending has the reason.
-            await settle_errors(call, raised)
-            if isinstance(call.attempt.ending, Gather):
-                await _joins.keep_last_results(call)
-    if not call.attempt.observer:  # The tracebacks would keep the handler's variables in a reference cycle.
-        call.journal.errors.clear()
-        call.journal.unstored_errors.clear()
-        call.journal.failed_branch = call.journal.inexact_copy = None

@@ -1,18 +1,25 @@
 """Encodes and decodes the values of steps. A step that has succeeded never looks failed to its handler."""
 
 import json
-from collections.abc import Callable
+from collections.abc import Callable, Sequence
 from contextlib import suppress
+from dataclasses import dataclass
 from typing import Any
 
+from ._arrival import UNDECLARED, find_loss, is_certain, own_type
 from ._handles import HANDLE_KEY, mentions_handle, read_handle
-from ._journal import Json
+from ._journal import ATTEMPTS_PREFIX, FRESH, Json, prefixed
+from ._losses import drop_retired, erased_fields, lacks_fields, unknown_fields
+from ._misfits import misfit_of, unknown_problem
 from ._outputs import Again
-from ._payload_types import has_handle
-from ._payloads import convert, write_handles
+from ._parts import read_value
+from ._payload_types import has_fields, has_handle, options_of
+from ._payloads import convert, parse_for, write_handles
 from ._step_call import StepCall
+from ._step_failure import read_failure
+from ._unreadable import leave_or_warn
 from ._values import annotation_of, argument_type, read_typed, require_json_type, return_type, write_value
-from ._verdicts import stored_rejection
+from ._verdicts import Reject, stored_rejection
 
 _OLD_NODE_BYTES_MAX = 64 << 10
 
@@ -39,35 +46,111 @@ def _annotated(call: StepCall, read: Callable[[Any, bool], Any], function: Calla
         call.reject(str(error))
 
 
-def encode(call: StepCall, name: str, value: object, wanted: Any = Any) -> str:
-    if isinstance(value, Again):
-        call.reject_unstorable(name, "return Again from the loop's function, and not from a step")
-    try:
-        try:
-            text = write_value("checkpoint", value, wanted)
-        except TypeError:  # Few values have handles, so the others are not searched.
-            text = write_value("checkpoint", write_handles(value), wanted)
-    except Exception as error:
-        call.reject_unstorable(name, error)
-    if not fits_node(call, text):
-        call.reject_unstorable(name, "a value of more than 64 KiB needs Querator 0.5.0 on every node")
-    return text or "null"
-
-
 def fits_node(call: StepCall, text: str) -> bool:
     return call.attempt.can_loop or len(text.encode()) <= _OLD_NODE_BYTES_MAX
 
 
-def outcome(call: StepCall, name: str, stored: Json, wanted: Any) -> Any:
-    text = stored.get("value", "")
-    if stored.get("rejected"):
-        raise stored_rejection(text)
-    try:
-        if f'"{HANDLE_KEY}":' in text and (wanted is Any or has_handle(wanted)):
-            return convert(json.loads(text, object_hook=read_handle), wanted)
+@dataclass(slots=True)
+class Codec:
+    """Writes and reads the values that are stored under one name."""
+
+    call: StepCall
+    name: str
+    wanted: Any
+    retired: Sequence[str] = ()
+    kind: str = "step"
+    is_state: bool = False
+    """Unknown fields at the top of a loop's state are carried over to the next round."""
+    carried: Json | None = None
+    _checked: tuple[str, object] | None = None
+    """The last text that was written, and its decoded value. It saves decoding the text twice."""
+
+    def write(self, value: object) -> str:
+        call, name, policy = self.call, self.name, self.call.attempt.policy
+        if isinstance(value, Again):
+            call.reject_unstorable(name, "return Again from the loop's function, and not from a step")
+        wanted = Any if self.wanted is UNDECLARED else self.wanted
+        try:
+            try:
+                text = write_value("checkpoint", value, wanted, policy.named_zones)
+            except TypeError:  # Few values have handles, so the others are not searched.
+                text = write_value("checkpoint", write_handles(value), wanted, policy.named_zones)
+            if not is_certain(value, wanted):
+                self._check(value, text)
+            if self.carried and text.startswith("{"):
+                text = write_value("checkpoint", self.carried | json.loads(text))
+        except Exception as error:
+            call.reject_unstorable(name, error)
+        if not fits_node(call, text):
+            call.reject_unstorable(name, "a value of more than 64 KiB needs Querator 0.5.0 on every node")
+        return text or "null"
+
+    def _check(self, value: object, text: str) -> None:
+        wanted = own_type(value) if self.wanted is UNDECLARED else self.wanted
+        policy = self.call.attempt.policy
+        try:
+            received = _decode(text, wanted, self.retired)
+        except Exception:
+            if self.kind == "saved value" and policy.since_0_6:
+                raise
+            return  # The value is stored, so that its step is not repeated. `read` then rejects the job.
+        self._checked = text, received
+        if loss := find_loss(value, text, received, wanted, "value", self.retired):
+            loss.refuse_or_warn(policy, self.call.item.kind, f"the {self.kind} {self.name!r}")
+
+    def decode(self, text: str) -> Any:
+        return _decode(text, self.wanted, self.retired)
+
+    def read(self, stored: Json) -> Any:
+        call, text = self.call, stored.get("value", "")
+        if stored.get("rejected"):
+            raise self._rejection(text)
+        checked, self._checked = self._checked, None
+        if checked and checked[0] == text:
+            return checked[1]
+        is_fresh = FRESH in stored
+        try:
+            value = self.decode(text)
+            unknown = [] if is_fresh or self.wanted is Any else self._unknown(text, value)
+        except Exception as error:
+            if not is_fresh:
+                self._unreadable(misfit_of(error, "value"))
+            call.reject(
+                f"the step {self.name!r} has run, but its value does not fit its type: {error}; "
+                "correct the type, and redrive the job"
+            )
+        if unknown:
+            self._unreadable(unknown_problem(unknown))
+        return value
+
+    def _unknown(self, text: str, value: object) -> list[str]:
+        if not has_fields(self.wanted):
+            return []
+        options = options_of(self.wanted)
+        parsed = drop_retired(read_value(text), self.wanted, self.retired)
+        if self.is_state and isinstance(parsed, dict):
+            self.carried = {name: parsed.pop(name) for name in erased_fields(parsed, options)}
+            if self.carried and lacks_fields(parsed, value, options):  # A deploy has renamed a field.
+                return list(self.carried)
+        return list(unknown_fields(parsed, options))
+
+    def _unreadable(self, problem: str) -> None:
+        leave_or_warn(self.call, f"the {self.kind} {self.name!r}", problem)
+
+    def _rejection(self, text: str) -> Reject:
+        rejection = stored_rejection(text)
+        record = self.call.stored_value(prefixed(ATTEMPTS_PREFIX, self.name)) or {}
+        # An earlier mode rejects a step without updating the record.
+        if record.get("rejection") == text and "failure" in record:
+            rejection.failure = read_failure(record["failure"])
+        return rejection
+
+
+def _decode(text: str, wanted: Any, retired: Sequence[str]) -> Any:
+    if f'"{HANDLE_KEY}":' in text and (wanted is Any or has_handle(wanted)):
+        parsed = json.loads(text, object_hook=read_handle)
+    elif retired:
+        parsed = parse_for(text.encode(), wanted)
+    else:
         return read_typed(text, wanted)
-    except Exception as error:
-        call.reject(
-            f"the step {name!r} has run, but its value does not fit its type: {error}; "
-            "correct the type, and redrive the job"
-        )
+    return convert(drop_retired(parsed, wanted, retired), wanted)

@@ -1,38 +1,30 @@
 """Steps and cursors. Waits, joins and loops build on these functions."""
 
-import inspect
-import sys
-from collections.abc import Callable, Iterator
-from contextlib import contextmanager
+from collections.abc import Callable, Iterator, Sequence
+from contextlib import contextmanager, nullcontext, suppress
 from typing import Any
 
-from ._caught_errors import (
-    note_error,
-    note_next_call,
-    raise_stored_error,
-    store_errors,
-    withdraw_inner_errors,
-)
-from ._error_copies import storable_text
-from ._error_text import describe, safe_str
-from ._journal import Json, prefixed, require_name
+from ._arrival import UNDECLARED
+from ._error_rule import Rejected
+from ._journal import Json, require_name
 from ._log import warn_of
-from ._payloads import to_json
-from ._step_call import RunningStep, StepCall, in_step
-from ._step_values import encode, outcome, value_type
-from ._strict import refuse_or_warn
-from ._values import read_typed
-from ._verdicts import GiveBack, Reject
-
-_IN_TRANSACTION = (
-    "a step runs inside a database transaction, whose rollback would undo the work of a stored step; "
-    "move transaction.atomic into the step"
-)
+from ._policy import require_retired
+from ._step_call import RunningStep, StepCall
+from ._step_values import Codec, value_type
+from ._transactions import ask_for_transaction, require_no_transaction
+from ._values import require_json_type
+from ._verdicts import Reject
 
 
 async def once(
-    call: StepCall, name: str, function: Callable[[], object], returns: Any, attempts: int | None
+    call: StepCall,
+    name: str,
+    function: Callable[[], object],
+    returns: Any,
+    attempts: int | None,
+    retired: Sequence[str],
 ) -> Any:
+    require_retired(retired)
     if not callable(function):
         raise TypeError(f"a step is a function, such as lambda: charge(order), not {function!r}")
     if attempts is not None and (type(attempts) is not int or attempts < 1):
@@ -47,35 +39,49 @@ async def once(
     with call.attempt.running(call.round, nested=True):
         await begin(call, name)
         with repeatable(call):
-            raise_stored_error(call, name)
-            return await run_step(call, name, function, wanted, attempts)
+            call.journal.rule.replay(call, name)
+            return await run_step(call, name, function, Codec(call, name, wanted, retired), attempts)
 
 
 async def save(call: StepCall, name: str, value: object) -> None:
     await begin(call, name, reusable=True)
-    _require_no_transaction(call)
-    await call.write(name, value=encode(call, name, value), replace=True)
+    require_no_transaction(call)
+    # What `saved` declares also says how the value will be read.
+    codec = Codec(call, name, call.journal.saved_types.get(name, UNDECLARED), kind="saved value")
+    await call.write(name, value=codec.write(value), replace=True)
 
 
-async def saved(call: StepCall, name: str, default: object, returns: Any) -> Any:
+async def saved(call: StepCall, name: str, default: object, returns: Any, retired: Sequence[str]) -> Any:
+    require_retired(retired)
+    if returns:
+        # The earlier modes notice an unusable type only if there is a value to decode.
+        with nullcontext() if call.attempt.policy.since_0_6 else suppress(NameError, TypeError):
+            require_json_type(returns, handles=True)
+            call.journal.saved_types[name] = returns
     await call.load()
     if not (stored := call.stored(name) or call.outside_rounds().stored(name)):
         return default
-    if returns and not stored.get("rejected"):  # A handler may catch this error to replace an old cursor.
-        return read_typed(stored.get("value", ""), returns)
-    return outcome(call, name, stored, Any)
+    codec = Codec(call, name, returns or Any, retired, "saved value")
+    if returns and not stored.get("rejected") and not call.attempt.policy.since_0_6:
+        return codec.decode(
+            stored.get("value", "")
+        )  # A handler may catch its error to replace an old cursor.
+    return codec.read(stored)
 
 
 async def begin(call: StepCall, name: str, signal: bool = False, reusable: bool = False) -> None:
     """Starts any call that shows that the handler has continued."""
     require_name(name)
+    call.require_own_process()
     call.item.raise_if_cancelled()
     if not call.enclosing:
-        note_next_call(call, name)
+        call.journal.rule.note_call(call, name)
     call.claim(name, signal, reusable)
+    if call.attempt.async_calls:
+        call.attempt.async_calls.require_none_dropped(call)
     await call.load()
     if not call.enclosing:
-        await store_errors(call)
+        await call.journal.rule.flush(call)
         if call.attempt.observer and not reusable:
             await call.attempt.observer.reached(call, name)
 
@@ -92,18 +98,17 @@ def repeatable(call: StepCall) -> Iterator[None]:
 
 
 async def run_step(
-    call: StepCall, name: str, function: Callable[[], object], wanted: Any, attempts: int | None = None
+    call: StepCall, name: str, function: Callable[[], object], codec: Codec, attempts: int | None = None
 ) -> Any:
     if not (stored := call.stored(name)):
         call.item.raise_if_cancelled()
-        _require_no_transaction(call)
+        require_no_transaction(call)
         if call.attempt.observer:
             function = call.attempt.observer.function_of(call, name, function)
         with _room_for(call, name):
-            stored = await call.write(name, **await _execute(call, name, function, wanted, attempts))
-    value = outcome(call, name, stored, wanted)
-    with call.attempt.lock:
-        call.journal.successes += 1
+            stored = await call.write(name, **await _execute(call, name, function, codec, attempts))
+    value = codec.read(stored)
+    call.journal.rule.note_progress(call, steps=1)
     return value
 
 
@@ -125,79 +130,17 @@ def _room_for(call: StepCall, name: str) -> Iterator[None]:
 
 
 async def _execute(
-    call: StepCall, name: str, function: Callable[[], object], wanted: Any, attempts: int | None
+    call: StepCall, name: str, function: Callable[[], object], codec: Codec, attempts: int | None
 ) -> Json:
     """Runs the function, and returns the fields of the step's record."""
-    call.journal.has_run_step = True
-    errors_before = call.journal.error_count
-    try:
-        value = await _call_as_step(call, name, function)
-    except Reject as rejection:
-        call.item.raise_if_cancelled()
-        return {"value": storable_text(safe_str(rejection)), "rejected": True}
-    except Exception as error:
-        await withdraw_inner_errors(call, error, errors_before)
-        if attempts:
-            call.item.raise_if_cancelled()
-            return await _count_error(call, name, error, attempts)
-        if not call.enclosing:
-            note_error(call, name, error)
-        raise
+    value = await call.journal.rule.execute(RunningStep(call, name), function, attempts)
     call.item.raise_if_cancelled()  # The step may have returned before its work was complete.
-    return {"value": encode(call, name, value, wanted)}
-
-
-async def _count_error(call: StepCall, name: str, error: Exception, attempts: int) -> Json:
-    """Returns the step's rejection after its last attempt. An earlier error ends the job's attempt."""
-    if isinstance(error, GiveBack):
-        call.fail(error)
-    counter = prefixed("querator:attempts:", name)
-    count, text = (call.stored_value(counter) or {}).get("count", 0) + 1, storable_text(describe(error))
-    if count < attempts and not call.attempt.is_last:
-        await call.write(counter, value=to_json({"count": count, "error": text}), replace=True)
-        call.fail(error)
-    warn_of(call.item, "a step failed in its last attempt, and is rejected", error, step=name)
-    used = "1 attempt" if count == 1 else f"{count} attempts"
-    return {"value": f"the step {name!r} failed after {used}: {text}", "rejected": True}
-
-
-async def _call_as_step(call: StepCall, name: str, function: Callable[[], object]) -> object:
-    step = RunningStep(call, call.enclosing.outermost if call.enclosing else call.stored_name(name))
-    token = in_step.set(step)
-    try:
-        return await resolved(call, function())
-    finally:
-        in_step.reset(token)
-        if call.item.cancelled == "max-runtime":
-            message = "a step ran past max_runtime, so it is not stored and will run again"
-            warn_of(call.item, f"{message}; raise max_runtime or divide the step", step=name)
-        if step.unwound:
-            call.unwind()
-
-
-async def resolved(call: StepCall, value: object) -> object:
-    """Awaits what a function of the handler has returned."""
-    if not inspect.isawaitable(value):
-        return value
-    if call.blocking:
-        if inspect.iscoroutine(value):
-            value.close()
-        call.fail(TypeError("the function is async; use await item.once_async, gather_async or loop_async"))
-    return await value
-
-
-def _require_no_transaction(call: StepCall) -> None:
-    if _is_in_django_transaction():
-        try:
-            refuse_or_warn(call.item._strict, Reject(_IN_TRANSACTION))
-        except Reject as refusal:
-            call.fail(refusal)
-
-
-def _is_in_django_transaction() -> bool:
-    """The transaction around a `TestCase` does not count, as with Django's `atomic(durable=True)`."""
-    connections = getattr(sys.modules.get("django.db"), "connections", None)
-    if connections is None or not sys.modules["django.conf"].settings.configured:
-        return False
-    blocks = (block for each in connections.all() for block in getattr(each, "atomic_blocks", ()))
-    return any(not getattr(block, "_from_testcase", False) for block in blocks)
+    if isinstance(value, Rejected):
+        return {"value": value.text, "rejected": True}
+    # A session can begin its transaction with its first statement.
+    ask_for_transaction(
+        call,
+        f"move the transaction into the step, and close its session there; the step {name!r} has run without "
+        "being stored, so check what it has committed before a redrive runs it again",
+    )
+    return {"value": codec.write(value)}

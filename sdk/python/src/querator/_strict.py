@@ -33,3 +33,13 @@ def give_back_or_warn(item: "Item[Any]", unknown: Sequence[str], delay: float) -
 @functools.lru_cache(maxsize=1024)
 def warn_once(message: str, **values: str) -> None:
     warn(message, None, **values)
+
+
+def warn_of_cause(message: str, kind: str, cause: str, problem: str) -> None:
+    """Logs only the first `problem` of each cause, because the name of a step may differ in every job."""
+    warn_once(message, kind=kind, problem=_first_problem(kind, cause).setdefault("text", problem))
+
+
+@functools.lru_cache(maxsize=1024)
+def _first_problem(_kind: str, _cause: str) -> dict[str, str]:
+    return {}

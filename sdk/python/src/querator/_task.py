@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import copy
 import functools
+import importlib
 import inspect
 from collections.abc import Awaitable, Callable, Coroutine, Mapping, Sequence
 from dataclasses import dataclass, field
@@ -14,15 +15,14 @@ from ._attributes import Attributes
 from ._connection import Json
 from ._durations import Duration
 from ._failed import Failed, item_handler
-from ._handlers import decoded
 from ._items import Item, NewItem
-from ._job import Job
+from ._job import Job, tasks_by_queue
 from ._jobs import job_fields
 from ._outbox import OutboxRow, write_row
 from ._outputs import Done, Split
-from ._retries import Retries
-from ._strict import give_back_or_warn
+from ._policy import Policy
 from ._task_types import TaskTypes
+from ._unreadable import decoded, leave_unknown_arguments, read_payload
 from ._verdicts import Reject
 
 if TYPE_CHECKING:
@@ -56,13 +56,13 @@ class Task(Generic[P, R_co]):
     name: str
     """The `kind` of its jobs."""
 
-    def __init__(self, tasks: Tasks, name: str, function: Callable[P, R_co], retries: Retries) -> None:
+    def __init__(self, tasks: Tasks, name: str, function: Callable[P, R_co], policy: Policy) -> None:
         functools.update_wrapper(self, function, updated=())
         self.name = name
         self._tasks = tasks
         self._function = function
-        self._retries = retries
-        self._types = TaskTypes(name, function)
+        self._policy = policy
+        self._types = TaskTypes(name, function, policy.retired)
         self._options: Json = {}
 
     def __call__(self, /, *args: P.args, **kwargs: P.kwargs) -> R_co:
@@ -73,6 +73,19 @@ class Task(Generic[P, R_co]):
         def __getattr__(self, name: str) -> object:
             advice = f"; use {_FROM_CELERY[name]}" if name in _FROM_CELERY else ""
             raise AttributeError(f"'Task' object has no attribute {name!r}{advice}")
+
+    def __reduce__(self) -> tuple[Any, ...]:
+        """A task is pickled by reference, as a function is."""
+        place = self.__module__, getattr(self, "__name__", "")
+        return _unpickled, (*place, self._tasks.queue, self.name, self._options)
+
+    def __copy__(self) -> Task[P, R_co]:
+        other = object.__new__(type(self))
+        vars(other).update(vars(self))
+        return other
+
+    def __deepcopy__(self, _: object) -> Task[P, R_co]:
+        return copy.copy(self)
 
     def __repr__(self) -> str:
         return f"<Task {self.name!r} in {self._tasks.queue!r}>"
@@ -125,7 +138,11 @@ class Task(Generic[P, R_co]):
     @overload
     def job(self: Task[P, R], job_id: str = "", *, alias: str = "") -> Job[R]: ...
     def job(self, job_id: str = "", *, alias: str = "") -> Job[Any]:
-        """The handle of a job of this task, by its id or alias. This method makes no call."""
+        """The handle of a job of this task, by its id or alias. This method makes no call.
+
+        With `strict="0.6"`, the handle's methods raise `LookupError` if the alias belongs to a job of another
+        kind. They look the job up first, which needs the permission for `Client.find`.
+        """
         job_fields(self._tasks.queue, job_id, alias)
         return Job(self._tasks, self._types.result, job_id, alias, task=self.name)
 
@@ -177,7 +194,7 @@ class Task(Generic[P, R_co]):
         def register(function: F) -> F:
             if isinstance(function, Task):
                 raise TypeError("a failure handler is a plain function; remove its @tasks.task")
-            handler = item_handler(function, self._types, self._tasks.strict)
+            handler = item_handler(function, self._types, bool(self._tasks.strict))
             self._tasks._add_failure_handler(self.name, handler, final)
             return function
 
@@ -189,7 +206,7 @@ class Task(Generic[P, R_co]):
         return self._item(args, kwargs)
 
     def _item(self, args: Sequence[object], kwargs: Json) -> TaskItem[Any]:
-        options: Json = {"protect_started": self._tasks.strict} | self._options
+        options: Json = {"protect_started": bool(self._policy.strict)} | self._options
         options.pop("idempotency_key", None)
         if (key := options.get("unique_key", "")) != "":
             options["unique_key"] = f"{self.name}:{key}"
@@ -197,29 +214,39 @@ class Task(Generic[P, R_co]):
             options["unique_key"] = self.name
         else:
             del options["protect_started"]
-        payload = self._types.write(args, kwargs, self._tasks.strict)
+        payload = self._types.write(args, kwargs, self._policy)
         return TaskItem(
             payload, kind=self.name, queue=self._tasks.queue, _returns=self._types.result, **options
         )
 
-    def _handle(self, item: Item[Any], unknown_delay: float) -> Done | Split | Awaitable[Done | Split]:
-        if (limit := self._retries.max_attempts) and item.attempts > limit:
+    def _handle(self, item: Item[Any]) -> Done | Split | Awaitable[Done | Split]:
+        limit = self._policy.retries.max_attempts if self._policy.retries else None
+        if limit and item.attempts > limit:
             # The worker of the last attempt crashed, so it could not reject the job.
             raise Reject(f"the task has used its {limit} attempts: {item.error or 'the lease ran out'}")
         item._attempt.is_last |= item.attempts == limit
-        item._strict = self._tasks.strict
+        item._strict = bool(self._policy.strict)
         parsed = decoded(self._types.parse, item.data)
         if unknown := decoded(self._types.unknown, parsed):
-            give_back_or_warn(item, unknown, unknown_delay)
-        item.payload = decoded(self._types.read, parsed)
+            leave_unknown_arguments(item, unknown)
+        item.payload = read_payload(item, self._types.read, parsed)
         function: Callable[..., Any] = self._function
         returned = function(**item.payload)
         output = _awaited_output if inspect.isawaitable(returned) else _output
         return output(returned, self._types.result)
 
-    async def _handle_async(self, item: Item[Any], unknown_delay: float) -> Done | Split:
-        output = self._handle(item, unknown_delay)
+    async def _handle_async(self, item: Item[Any]) -> Done | Split:
+        output = self._handle(item)
         return output if isinstance(output, (Done, Split)) else await output
+
+
+def _unpickled(module: str, variable: str, queue: str, name: str, options: Json) -> Task[..., Any]:
+    found = getattr(importlib.import_module(module), variable, None)
+    is_own = isinstance(found, Task) and found._tasks.queue == queue
+    tasks = found._tasks if found and is_own else tasks_by_queue.get(queue)
+    if not tasks or name not in tasks._by_name:
+        raise LookupError(f"this process has no task {name!r} in {queue!r}; define it at the top of {module}")
+    return tasks._by_name[name].using(**options) if options else tasks._by_name[name]
 
 
 async def _awaited_output(returned: Awaitable[object], wanted: Any) -> Done | Split:

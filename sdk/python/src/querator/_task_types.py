@@ -1,24 +1,28 @@
 """Converts between the arguments of a task and its payload, following the function's annotations."""
 
 import inspect
+import json
 from collections.abc import Callable, Iterator, Mapping, Sequence
 from contextlib import suppress
 from functools import cached_property
 from typing import Any, TypedDict, get_args, get_origin, get_type_hints
 
+from ._arrival import find_loss
 from ._connection import Json
 from ._items import Item
-from ._losses import changes, unknown_fields
+from ._losses import changes, drop_retired, unknown_fields
 from ._outputs import Done, Split
 from ._payload_types import has_fields, options_at, require_json_type
-from ._payloads import convert, parse_for, to_json, writable
+from ._payloads import convert, parse_for, to_json, to_json_with_zones, writable
+from ._policy import Policy
 from ._strict import refuse_or_warn
 
 
 class TaskTypes:
     """The parameters and the result type of a function. Thread-safe."""
 
-    def __init__(self, name: str, function: Callable[..., object]) -> None:
+    def __init__(self, name: str, function: Callable[..., object], retired: Sequence[str] = ()) -> None:
+        self._retired = retired
         self._name = name
         self._function = function
         self._signature = inspect.signature(function)
@@ -31,6 +35,8 @@ class TaskTypes:
                 )
         parameters = self._signature.parameters.values()
         self._names = {each.name for each in parameters}
+        if used := sorted(self._names.intersection(retired)):
+            raise ValueError(f"the task {name!r} still has the retired parameter {used[0]!r}; remove it")
         self._positional = [each.name for each in parameters if each.kind == each.POSITIONAL_OR_KEYWORD]
         self._required = {each.name for each in parameters if each.default is each.empty}
         self.defaults = {each.name: each.default for each in parameters if each.default is not each.empty}
@@ -45,26 +51,31 @@ class TaskTypes:
     def result(self) -> Any:
         return self._hints.get("return", Any)
 
-    def write(self, args: Sequence[object], kwargs: Mapping[str, object], strict: bool) -> Json:
+    def write(self, args: Sequence[object], kwargs: Mapping[str, object], policy: Policy) -> Json:
         """Returns the payload. It raises `TypeError` for arguments that a worker would reject."""
+        refusal = None
         try:
             arguments = self._bind(args, kwargs)
             if self._is_plain(arguments):
                 return arguments
             payload: Json = writable(arguments, self._payload)
-            loss = next(self._losses(arguments, self.parse(to_json(payload).encode())), None)
+            text = (to_json_with_zones if policy.named_zones else to_json)(payload)
+            received = self.read(parsed := self.parse(text.encode()))
+            loss = find_loss(arguments, text, received, self._payload, "", self._retired)
+            if loss and not policy.since_0_6 and (change := next(self._changes(arguments, parsed), None)):
+                advice = "declare it in the task's annotations, or convert it"
+                refusal = TypeError(f"wrong arguments for the task {self._name!r}: {change}; {advice}")
+            elif loss:
+                loss.refuse_or_warn(policy, self._name, "the arguments")
         except (TypeError, ValueError, ArithmeticError) as error:
             raise TypeError(f"wrong arguments for the task {self._name!r}: {error}") from None
-        if loss:
-            advice = "declare it in the task's annotations, or convert it"
-            refuse_or_warn(
-                strict, TypeError(f"wrong arguments for the task {self._name!r}: {loss}; {advice}")
-            )
-        return payload
+        if refusal:
+            refuse_or_warn(bool(policy.strict), refusal)
+        return json.loads(text) if policy.named_zones else payload
 
     def parse(self, data: bytes) -> object:
         """Returns the input of `unknown` and `read`."""
-        return parse_for(data or b"{}", self._payload)
+        return drop_retired(parse_for(data or b"{}", self._payload), self._payload, self._retired)
 
     def unknown(self, parsed: object) -> list[str]:
         """The arguments, and the fields inside arguments, that `read` would drop."""
@@ -79,7 +90,8 @@ class TaskTypes:
             self._signature.bind(**arguments)  # Raises an error that names the missing argument.
         return arguments
 
-    def _losses(self, sent: Json, parsed: object) -> Iterator[str]:
+    def _changes(self, sent: Json, parsed: object) -> Iterator[str]:
+        """The losses that `strict=True` already refuses."""
         for name, received in self.read(parsed).items():
             yield from changes(sent[name], received, options_at((self._payload,), name), name)
         for field in self.unknown(parsed):

@@ -1,7 +1,6 @@
 """The tasks of one queue: a thin layer over `Client` and `Worker`."""
 
 import dataclasses
-import functools
 import inspect
 from collections.abc import Callable, Iterable, Mapping, Sequence
 from typing import Any, Literal, ParamSpec, TypeVar, overload
@@ -16,6 +15,7 @@ from ._handlers import Handler, Middleware
 from ._items import Produced
 from ._job import Job, tasks_by_queue
 from ._jobs import job_fields
+from ._policy import Policy, Strictness
 from ._queues import write_options, write_settings
 from ._registering import HANDLER_SUFFIX
 from ._retries import ErrorTypes, Retries, require_error_types
@@ -35,7 +35,6 @@ class Tasks:
     """
 
     queue: str
-    strict: bool
 
     def __init__(
         self,
@@ -53,22 +52,25 @@ class Tasks:
         flow: Flow | None = None,
         drop_expired: bool | None = None,
         tags: Mapping[str, str] | None = None,
-        strict: bool = False,
+        strict: Strictness = False,
+        in_transaction: Callable[[], bool] | None = None,
     ) -> None:
         """Connects on first use. `client` supplies the URL, key and TLS settings, for threads and asyncio.
 
         `Client.put_queue` explains the other arguments. Results, aliases and checkpoints need `keep`. A
         worker applies the settings when it starts. A producer uses them only to create a missing queue.
 
-        Use `strict` in new programs. It refuses arguments that would arrive changed, and steps that a replay
-        would get wrong. A worker gives back a job with an argument or field that its task does not know.
-        Without `strict`, each of these causes logs one warning. Unique jobs of strict tasks also have
-        `protect_started`, so that a duplicate never displaces a workflow that has begun.
+        `strict` names the release whose checks you want. Use `"0.6"` in new programs: a step's error ends the
+        attempt, a value that would arrive changed is refused, and a job that the worker's code cannot read is
+        given back. Unique jobs have `protect_started`, so that a duplicate never displaces a workflow that
+        has begun. `True` means the checks of 0.5.0. A check that is off logs one warning for each cause.
+
+        `in_transaction` is called before and after each step, and before `save`, in the caller's thread and
+        context. If it returns true, the job is rejected, because a rollback would undo a stored step.
         """
         if not isinstance(queue, str) or not queue.strip():
             raise ValueError(f"queue must be a name, not {queue!r}")
-        if not isinstance(strict, bool):
-            raise TypeError(f"strict must be True or False, not {strict!r}")
+        self._policy = Policy(strict, in_transaction, is_task=True)
         settings = write_settings(
             dead_queue,
             partitions,
@@ -82,7 +84,6 @@ class Tasks:
         )
         self.queue = queue
         tasks_by_queue[queue] = self
-        self.strict = strict
         self._declaration = Declaration(queue, settings | write_options(drop_expired, tags))
         self._max_runtimes: dict[tuple[str, str], float] = {}
         self._by_name: dict[str, Task[..., Any]] = {}
@@ -90,6 +91,17 @@ class Tasks:
         """By the kind of their own jobs."""
         self._client = client._as(Client) if isinstance(client, AsyncClient) else client
         self._async_client = client if isinstance(client, AsyncClient) else None
+
+    @property
+    def strict(self) -> Strictness:
+        """The strictness of the tasks."""
+        return self._policy.strict
+
+    @strict.setter
+    def strict(self, strict: Strictness) -> None:
+        self._policy = dataclasses.replace(self._policy, strict=strict)
+        for task in self._by_name.values():
+            task._policy = dataclasses.replace(task._policy, strict=strict)
 
     @property
     def client(self) -> Client:
@@ -123,6 +135,9 @@ class Tasks:
         every: Duration | None = None,
         time_zone: str = "",
         arguments: Mapping[str, object] | None = None,
+        retired: Sequence[str] = (),
+        failure_body: bool = False,
+        named_zones: bool = False,
     ) -> Callable[[Callable[P, R]], Task[P, R]]: ...
     def task(
         self,
@@ -138,6 +153,9 @@ class Tasks:
         every: Duration | None = None,
         time_zone: str = "",
         arguments: Mapping[str, object] | None = None,
+        retired: Sequence[str] = (),
+        failure_body: bool = False,
+        named_zones: bool = False,
     ) -> object:
         """A decorator that makes a plain or async function a `Task`. `Item.payload` lists the allowed types.
 
@@ -150,6 +168,11 @@ class Tasks:
           `RetryLater`, a crash and `max_runtime` still cause a retry. Default: every exception is retried.
         - `cron`, `every`, `time_zone`: the worker declares a `Schedule` with the task's name, whose jobs get
           the `arguments`. A schedule keeps running if you only remove these. `cron=False` pauses it.
+        - `retired`: arguments that old jobs may still have, and that are ignored. `"lines.tax"` names a field
+          inside an argument.
+        - `failure_body`: `Reject.failure` also has the body of a response, which is stored with the job.
+        - `named_zones`: a `datetime` keeps its `ZoneInfo`, as in `2027-01-01T00:30:00+01:00[Europe/Berlin]`.
+          Only the Python and Java SDKs can read that, since version 0.6.0.
         """
         retries = self._retries(max_attempts, retry_delay, retry_delay_max)
         if retry_on is not None:
@@ -163,8 +186,12 @@ class Tasks:
         if not isinstance(arguments, Mapping | None):
             raise TypeError("arguments must be given by name, as in arguments={'days': 30}")
 
+        policy = dataclasses.replace(
+            self._policy, retries=retries, retired=retired, failure_body=failure_body, named_zones=named_zones
+        )
+
         def register(function: Callable[P, R]) -> Task[P, R]:
-            task = Task(self, self._free_name(name, function), function, retries)
+            task = Task(self, self._free_name(name, function), function, policy)
             if is_periodic:
                 try:
                     item = task._item((), dict(arguments or {}))
@@ -228,6 +255,7 @@ class Tasks:
         prefetch: int = 0,
         cancel_grace: Duration = 5,
         health: int | str | None = None,
+        in_transaction: Callable[[], bool] | None = None,
     ) -> Worker:
         """Returns a `Worker` for the tasks that are defined so far, and for those of `others`.
 
@@ -247,6 +275,7 @@ class Tasks:
             prefetch=prefetch,
             cancel_grace=cancel_grace,
             health=health,
+            in_transaction=in_transaction,
         )
         for each in (self, *others):
             each._add_to(worker)
@@ -262,10 +291,15 @@ class Tasks:
         for task in self._by_name.values():
             task._types.resolve()
             handle = task._handle_async if inspect.iscoroutinefunction(task._function) else task._handle
-            handler = functools.partial(handle, unknown_delay=worker._handlers._unknown_kind_delay or 10)
-            worker._handlers.add(handler, task.name, self.queue, task._retries)
-        for kind, on_failure in self._failure_handlers.items():
-            worker._handlers.add(on_failure, kind, self.queue)
+            policy = dataclasses.replace(
+                task._policy,
+                in_transaction=worker._handlers.policy.in_transaction or self._policy.in_transaction,
+                unknown_delay=worker._handlers.policy.unknown_delay,
+                declared=self._declaration.settings,
+            )
+            worker._handlers.add(handle, task.name, self.queue, policy)
+            if on_failure := self._failure_handlers.get(kind := task.name + HANDLER_SUFFIX):
+                worker._handlers.add(on_failure, kind, self.queue, dataclasses.replace(policy, retries=None))
         self._declaration.kinds |= {*self._by_name, *self._failure_handlers}
 
     def _add_failure_handler(self, name: str, handler: Handler, final: bool) -> None:

@@ -7,6 +7,7 @@ from datetime import date, datetime, timedelta
 from decimal import Decimal
 from pathlib import Path, PosixPath, PurePath, PurePosixPath, PureWindowsPath
 from uuid import UUID
+from zoneinfo import ZoneInfo
 
 from ._durations import parse_time
 
@@ -16,6 +17,19 @@ _DURATION = re.compile(
 )
 _UNIT_SECONDS = (365 * 86400, 7 * 86400, 86400, 3600, 60, 1)
 PATHS = (Path, PosixPath, PurePath, PurePosixPath, PureWindowsPath)
+
+
+def _read_time(text: str) -> datetime:
+    """Also reads a named zone, as in `2027-01-01T00:30:00+01:00[Europe/Berlin]` (RFC 9557)."""
+    if not text.endswith("]"):
+        return parse_time(text)
+    time, _, zone = text[:-1].partition("[")
+    if (instant := parse_time(time)).tzinfo is None:
+        raise ValueError(f"a time with a named zone needs an offset, unlike {text!r}")
+    try:
+        return instant.astimezone(ZoneInfo(zone))
+    except (KeyError, OSError):
+        raise ValueError(f"the time zone {zone!r} is unknown") from None
 
 
 def _read_duration(text: str) -> timedelta:
@@ -34,7 +48,7 @@ def _write_duration(duration: timedelta) -> str:
 
 
 FROM_TEXT: dict[object, Callable[[str], object]] = {
-    datetime: parse_time,
+    datetime: _read_time,
     date: date.fromisoformat,
     Decimal: Decimal,
     UUID: UUID,

@@ -10,7 +10,7 @@ from typing import Any, NoReturn, get_args, get_origin, get_type_hints
 from ._parts import read_value
 from ._payload_types import is_basic
 from ._payload_types import require_json_type as require_json_type
-from ._payloads import PAYLOAD_RULE, convert, decode, to_json, writable
+from ._payloads import PAYLOAD_RULE, convert, decode, to_json, to_json_with_zones, writable
 from ._strict import refuse_or_warn, warn_once
 
 HALF_A_CHARACTER = "half of a surrogate pair, as in a text that was cut inside an emoji"
@@ -21,11 +21,11 @@ _RULES = {
 }
 
 
-def write_value(name: str, value: object, wanted: Any = Any) -> str:
+def write_value(name: str, value: object, wanted: Any = Any, named_zones: bool = False) -> str:
     """Encodes a `result`, `memo`, `checkpoint` or `signal`. `None` becomes an empty text."""
-    rule = _RULES[name]
+    rule, encode = _RULES[name], to_json_with_zones if named_zones else to_json
     try:
-        text = "" if value is None else to_json(writable(value, wanted))
+        text = "" if value is None else encode(writable(value, wanted))
         size = len(text.encode())
     except TypeError as error:
         raise TypeError(f"{rule}; {str(error).removeprefix(PAYLOAD_RULE)}") from None

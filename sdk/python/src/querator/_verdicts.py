@@ -2,11 +2,12 @@
 
 from collections.abc import Iterable
 from dataclasses import dataclass, field
-from typing import Literal
+from typing import TYPE_CHECKING, Literal
 
 from ._durations import Duration, seconds
 from ._error_text import describe, leaves_of, safe_str, stack_trace
 from ._outputs import Done, Split
+from ._step_failure import StepFailure
 
 _ERROR_BYTES_MAX = 2000
 
@@ -34,11 +35,31 @@ class GiveBack(Exception):
 class Reject(Exception):
     """Raise it to move the item to the dead-letter queue. A queue without one deletes the item."""
 
+    failure: StepFailure | None
+    """With `strict="0.6"`, the error behind a step's rejection: its last error, or the cause in
+    `raise Reject(reason) from error`. Otherwise it is `None`."""
     _stored = False  # See `stored_rejection`.
     _logged = False  # Django has already logged the failure as an error.
 
     def __init__(self, reason: str) -> None:
         super().__init__(reason)
+
+    if not TYPE_CHECKING:  # A class attribute would become the default of a subclass's field of that name.
+
+        def __getattr__(self, name: str) -> object:
+            if name == "failure":
+                return None
+            return getattr(super(), "__getattr__", self.__getattribute__)(name)
+
+
+class Unreadable(GiveBack):
+    """This worker's code cannot read what the job has stored, but the code of another worker may."""
+
+    def __init__(self, delay: float, reason: str, if_fresh: Reject | None) -> None:
+        super().__init__(delay)
+        self.reason = reason
+        self.if_fresh = if_fresh
+        """Replaces this ending if the job has stored no step."""
 
 
 class SignalTimeout(Reject):
@@ -102,7 +123,7 @@ def _requested(raised: BaseException) -> Verdict:
     if all(isinstance(each, RetryLater) for each in leaves):
         return Verdict("retry", delay, _joined(getattr(each, "reason", "") for each in leaves))
     if all(isinstance(each, GiveBack) for each in leaves):
-        return Verdict("release", delay or None)
+        return Verdict("release", delay or None, raised.reason if isinstance(raised, Unreadable) else "")
     if all(isinstance(each, Reject) for each in leaves):
         return Verdict("reject", error=_joined(leaves), cause=raised)
     return Verdict("retry", error=describe(raised), cause=raised)

@@ -7,7 +7,7 @@ from typing import Any, NoReturn
 
 from ._attempt import SIGNALS_MAX, Suspended, Wait
 from ._durations import Duration, parse_time
-from ._journal import is_sent, prefixed, require_name
+from ._journal import Json, is_sent, prefixed, require_name
 from ._outputs import Gather
 from ._payloads import to_json
 from ._step_call import StepCall
@@ -46,7 +46,7 @@ async def wait_for(call: StepCall, name: str, timeout: Duration | None, default:
         if default is ...:
             raise stored_rejection(f"the signal {name!r} did not arrive in time", SignalTimeout)
         return default
-    value = _signal_value(call, name, wanted)
+    value = read_signal(call.journal.records[name, True], wanted)
     if expects_bool and not isinstance(value, bool):
         message = "a signal with a boolean default is not a boolean; pass returns=bool, or use strict mode"
         warn_once(message, kind=call.item.kind, signal=name)
@@ -66,7 +66,7 @@ async def wait_for_any(call: StepCall, names: Sequence[str], timeout: Duration |
     await _take(call, [winner] if winner else names)
     if not winner:
         raise stored_rejection(f"none of the signals {list(names)} arrived in time", SignalTimeout)
-    return winner, _signal_value(call, winner, Any)
+    return winner, read_signal(call.journal.records[winner, True], Any)
 
 
 async def begin_wait(call: StepCall, name: str, signal: bool = False) -> None:
@@ -77,8 +77,7 @@ async def begin_wait(call: StepCall, name: str, signal: bool = False) -> None:
 
 
 def end_wait(call: StepCall) -> None:
-    with call.attempt.lock:
-        call.journal.waits += 1
+    call.journal.rule.note_progress(call, waits=1)
 
 
 async def suspend(call: StepCall, ending: Wait | Gather) -> NoReturn:
@@ -123,11 +122,11 @@ async def _take(call: StepCall, signals: Sequence[str]) -> None:
     end_wait(call)
 
 
-def _signal_value(call: StepCall, name: str, wanted: Any) -> Any:
+def read_signal(stored: Json, wanted: Any) -> Any:
     try:
-        return read_typed(call.journal.records[name, True].get("value", ""), wanted)
+        return read_typed(stored.get("value", ""), wanted)
     except (ValueError, TypeError, ArithmeticError) as error:
-        raise stored_rejection(f"cannot decode the signal {name!r}: {error}") from error
+        raise stored_rejection(f"cannot decode the signal {stored['name']!r}: {error}") from error
 
 
 async def _deadline(call: StepCall, name: str, wait: Duration | datetime) -> float:

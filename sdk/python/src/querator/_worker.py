@@ -14,6 +14,7 @@ from ._gathering import ITEMS_MAX
 from ._handlers import Handler, Handlers, Middleware
 from ._health import HealthServer, health_address
 from ._plan import Plan
+from ._policy import Policy, Strictness
 from ._running import ThreadRunner
 from ._signals import repeat_seconds_left, stopped_by_signals
 from ._telemetry import Telemetry, TraceMode
@@ -57,6 +58,11 @@ class Worker:
         prefetch: int = 0,
         cancel_grace: Duration = 5,
         health: int | str | None = None,
+        strict: Strictness = False,
+        in_transaction: Callable[[], bool] | None = None,
+        failure_body: bool = False,
+        named_zones: bool = False,
+        retired: Sequence[str] = (),
     ) -> None:
         """Starts nothing yet.
 
@@ -80,6 +86,8 @@ class Worker:
         - `cancel_grace`: how long a cancelled handler has to end. After that, it is logged as stuck, or its
           process is killed if you run the worker with `python -m querator module:worker --processes 4`.
         - `health`: a port or `"host:port"` on which to serve `/health/live` and `/health/ready`.
+        - `strict`, `in_transaction`: as for `Tasks`. Use `strict="0.6"` in new programs.
+        - `failure_body`, `named_zones`, `retired`: as for `Tasks.task`, for all handlers.
         """
         names = _queue_names(queue)
         if not isinstance(concurrency, int) or not 1 <= concurrency <= ITEMS_MAX:
@@ -105,7 +113,9 @@ class Worker:
         )
         if unknown_kind_delay is not None:
             unknown_kind_delay = positive_seconds("unknown_kind_delay", unknown_kind_delay)
-        self._handlers = Handlers(queues, middleware, unknown_kind_delay)
+        delay = unknown_kind_delay or Policy.unknown_delay
+        policy = Policy(strict, in_transaction, failure_body, named_zones, retired, unknown_delay=delay)
+        self._handlers = Handlers(queues, middleware, unknown_kind_delay, policy)
         self._tasks: list[Tasks] = []
         if handler is not None:
             self._handlers.add_all(handler)

@@ -38,6 +38,22 @@ def unknown_arguments(task: Task[..., Any], call: Call) -> list[str]:
     return unknown
 
 
+def require_arguments(task: Task[..., Any], call: Call) -> None:
+    """Raises `TypeError` for a missing argument, unless a decorator of the task could supply it."""
+    function: Any = task.func
+    while _only_enters_context(function):
+        function = function.__wrapped__
+    context = [None] if task.takes_context else []
+    inspect.signature(function, follow_wrapped=False).bind(*context, *call.args, **call.kwargs)
+
+
+def _only_enters_context(function: Any) -> bool:
+    return (
+        hasattr(function, "__wrapped__")
+        and getattr(function, "__globals__", {}).get("__name__") == "contextlib"
+    )
+
+
 @functools.lru_cache(maxsize=1024)
 def _parameters(function: Callable[..., object]) -> inspect.FullArgSpec:
     """Looks through the decorators that take only `*args` and `**kwargs`, such as `transaction.atomic`."""

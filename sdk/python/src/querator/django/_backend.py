@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Sequence
+from collections.abc import Callable, Sequence
 from datetime import UTC, datetime, timedelta
 from functools import cached_property
 from typing import Any, ParamSpec, TypeVar
@@ -21,6 +21,7 @@ from .._errors import QueratorError
 from .._handlers import Middleware
 from .._items import NewItem
 from .._outbox import write_row
+from .._policy import Policy
 from .._strict import warn_once
 from .._worker import Worker
 from . import _registry
@@ -81,7 +82,7 @@ class QueratorBackend(BaseTaskBackend):
         priority = 1 + sum(task.priority < bound for bound in _PRIORITY_BOUNDS) if task.priority else None
         result = task_result(task, new_id(task.queue_name), TaskResultStatus.READY, call, History())
         call.args, call.kwargs = result.args, result.kwargs  # Django has converted these to JSON types.
-        check_arguments(task, call, self._options.strict)
+        check_arguments(task, call, bool(self._options.strict))
         item = NewItem(
             call, kind=_registry.kind_of(task), alias=result.id, priority=priority, delay=run_after
         )
@@ -130,6 +131,7 @@ class QueratorBackend(BaseTaskBackend):
         middleware: Sequence[Middleware] = (),
         cancel_grace: Duration = 5,
         health: int | str | None = None,
+        in_transaction: Callable[[], bool] | None = None,
     ) -> Worker:
         """Returns a `Worker` for these queues, or for all `QUEUES`. It declares them when it starts."""
         if self.queues and (unknown := sorted(set(queues) - self.queues)):
@@ -140,7 +142,6 @@ class QueratorBackend(BaseTaskBackend):
         names = queues or sorted(self.queues) or [DEFAULT_TASK_QUEUE_NAME]
         worker = Worker(
             names,
-            TaskHandler(self, self._options.max_attempts, self._options.strict).handle,
             client=self.client,
             concurrency=concurrency,
             grace=grace,
@@ -149,6 +150,10 @@ class QueratorBackend(BaseTaskBackend):
             cancel_grace=cancel_grace,
             health=health,
         )
+        options = self._options
+        declared = options.declaration(names[0]).settings
+        policy = Policy(options.strict, in_transaction, options.failure_body, declared=declared, is_task=True)
+        worker._handlers.add(TaskHandler(self, options.max_attempts).handle, "*", policy=policy)
         worker._plan.declarations.extend(map(self._options.declaration, names))
         return worker
 

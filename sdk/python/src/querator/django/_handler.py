@@ -14,16 +14,18 @@ from django.tasks.backends.base import BaseTaskBackend
 from django.tasks.signals import task_finished, task_started
 from django.utils.json import normalize_json
 
+from .._arrival import loss_in
+from .._attempt import Suspended
 from .._blocking import finish
-from .._handlers import decoded
+from .._concluding import conclude
 from .._items import Item
 from .._log import warn_of
 from .._outputs import Done
-from .._strict import give_back_or_warn
+from .._unreadable import decoded, leave_unknown_arguments, read_payload
 from .._values import write_value
 from .._verdicts import GiveBack, Reject, error_text, stored_rejection, verdict_of
 from . import _registry
-from ._arguments import unknown_arguments
+from ._arguments import require_arguments, unknown_arguments
 from ._ids import id_of
 from ._records import HISTORY_NAME, History, as_enqueued, now, read_call, task_result
 
@@ -34,11 +36,10 @@ _CANCEL_POLL_SECONDS = 0.1
 class TaskHandler:
     """The worker's threads share it. An async task also has a thread, on which its queries run."""
 
-    def __init__(self, backend: BaseTaskBackend, max_attempts: int, strict: bool) -> None:
+    def __init__(self, backend: BaseTaskBackend, max_attempts: int) -> None:
         self._alias = backend.alias
         self._sender = type(backend)
         self._max_attempts = max_attempts
-        self._strict = strict
         self._worker_id = f"{socket.gethostname()[:50]}-{os.getpid()}"
 
     def handle(self, item: Item[bytes]) -> Done:
@@ -46,10 +47,13 @@ class TaskHandler:
             message = "no Django task has this name; the job is given back; is its module missing in IMPORTS?"
             warn_of(item, message, kind=item.kind)
             raise GiveBack(_UNKNOWN_TASK_DELAY_SECONDS)
-        item._strict = self._strict
+        policy = item._attempt.policy
+        item._strict = bool(policy.strict)
         call = decoded(read_call, item.data)
         if unknown := unknown_arguments(task, call):
-            give_back_or_warn(item, unknown, _UNKNOWN_TASK_DELAY_SECONDS)
+            leave_unknown_arguments(item, unknown)
+        if policy.since_0_6 and item._attempt.had_checkpoints:  # Django reports the TypeError of a new job.
+            read_payload(item, require_arguments, task, call)
         task = as_enqueued(task, self._alias, item.queue, call)
         result_id = id_of(item.queue, item.origin, item.alias)
         history = item.saved(HISTORY_NAME, History(), returns=History)
@@ -63,8 +67,14 @@ class TaskHandler:
         task_started.send_robust(self._sender, task_result=running)
         has_run = False
         try:
-            returned, has_run = _run(running, item), True
-            write_value("result", value := normalize_json(returned))
+            returned, has_run = (_run_to_end if policy.since_0_6 else _run)(running, item), True
+            # These would end the attempt anyway, but only after `task_finished` had reported a success.
+            item.raise_if_cancelled()
+            if item._attempt.ending is not None:
+                raise Suspended
+            text = write_value("result", value := normalize_json(returned))
+            if loss := loss_in(value, text, Any, "result"):
+                loss.refuse_or_warn(policy, item.kind, "the result")
         except BaseException as error:
             # Receivers are called inside `except`, because Django's own receiver logs `sys.exc_info()`.
             if _is_interrupted(item, error):
@@ -104,6 +114,20 @@ def _is_interrupted(item: Item[bytes], error: BaseException) -> bool:
     return bool(item.cancelled or item._attempt.ending) or verdict_of(error).action == "release"
 
 
+def _run_to_end(result: TaskResult[..., Any], item: Item[bytes]) -> object:
+    """Raises a step's error even if the task has caught it, so that Django reports it as the task's own."""
+    returned, raised = None, None
+    try:
+        returned = _run(result, item)
+    except BaseException as error:
+        raised = error
+    for step in item._attempt.close():
+        step.result()
+    if (raised := finish(conclude(item, raised, blocking=True))) is not None:
+        raise raised
+    return returned
+
+
 def _run(result: TaskResult[..., Any], item: Item[bytes]) -> object:
     args = [TaskContext(task_result=result), *result.args] if result.task.takes_context else result.args
 
@@ -115,13 +139,8 @@ def _run(result: TaskResult[..., Any], item: Item[bytes]) -> object:
             watcher.cancel()
 
     if inspect.iscoroutinefunction(result.task.func):
-        returned = async_to_sync(run_until_cancelled)()
-    else:
-        returned = result.task.call(*args, **result.kwargs)
-    # These would end the attempt anyway, but only after `task_finished` had reported a success.
-    item.raise_if_cancelled()
-    item._attempt.require_open()
-    return returned
+        return async_to_sync(run_until_cancelled)()
+    return result.task.call(*args, **result.kwargs)
 
 
 async def _forward_cancel(item: Item[bytes], task: asyncio.Task[Any] | None) -> None:

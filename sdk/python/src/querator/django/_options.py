@@ -14,11 +14,21 @@ from .._connection import Json, MakeCall
 from .._declaring import Declaration
 from .._durations import parse
 from .._errors import QueratorError
+from .._policy import require_strictness
 from .._settings import Settings
 from .._tasks import Tasks
 
 _CLIENT_OPTIONS = ("URL", "API_KEY", "TIMEOUT", "TLS")
-_OPTIONS = (*_CLIENT_OPTIONS, "ON_COMMIT", "OUTBOX", "MAX_ATTEMPTS", "QUEUE_SETTINGS", "IMPORTS", "STRICT")
+_OPTIONS = (
+    *_CLIENT_OPTIONS,
+    "ON_COMMIT",
+    "OUTBOX",
+    "MAX_ATTEMPTS",
+    "QUEUE_SETTINGS",
+    "IMPORTS",
+    "STRICT",
+    "FAILURE_BODY",
+)
 _DEFAULT_KEEP = "168h"
 _DEFAULT_DELIVERIES = 10
 
@@ -37,7 +47,8 @@ class Options:
             self.client = _clients.setdefault(client._settings, client)
             self.outbox = _database(given.get("OUTBOX"))
             self.on_commit = _switch(given, "ON_COMMIT") if "ON_COMMIT" in given else None
-            self.strict = _switch(given, "STRICT")
+            self.strict = require_strictness(given.get("STRICT", False), "STRICT")
+            self.failure_body = _switch(given, "FAILURE_BODY")
             self.imports = _modules(given.get("IMPORTS", ()))
             self.max_attempts = _attempts(given.get("MAX_ATTEMPTS", 1))
             self._queue_settings = _queue_settings(given.get("QUEUE_SETTINGS", {}), self.max_attempts)
@@ -116,6 +127,8 @@ def _attempts(attempts: object) -> int:
 def _queue_settings(given: Mapping[str, Any], attempts: int) -> Json:
     if "strict" in given:
         raise ValueError("strict is not a queue setting; use the option STRICT")
+    if "in_transaction" in given:
+        raise ValueError("in_transaction is not a queue setting; pass it to the backend's method worker")
     try:
         settings = Tasks("any", client=None, **given)._declaration.settings
     except TypeError as error:

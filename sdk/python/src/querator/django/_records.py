@@ -13,14 +13,14 @@ from django.tasks.base import TaskError
 from django.utils import timezone
 
 from .._handles import HANDLE_KINDS, HandleKind
-from .._journal import Json
+from .._journal import DJANGO_HISTORY, Json
 from .._payloads import decode, to_json
 from . import _registry
 
 P = ParamSpec("P")
 R = TypeVar("R")
 
-HISTORY_NAME = "django.tasks"
+HISTORY_NAME = DJANGO_HISTORY
 
 # Together these keep a history below the 64 KiB of a checkpoint.
 _WORKERS_MAX = 100

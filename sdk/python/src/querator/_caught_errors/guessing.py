@@ -6,138 +6,117 @@ the handler's own code fails afterwards, the record is withdrawn, so that the re
 
 from __future__ import annotations
 
+import re
 import threading
-from concurrent.futures import Future
-from dataclasses import dataclass
+from typing import TYPE_CHECKING
 
-from ._branches import Branch
-from ._error_copies import read_error, write_error
-from ._error_text import cause_of, describe, leaves_of
-from ._journal import Json, Round, prefixed
-from ._log import warn_of
-from ._parts import read_value
-from ._payloads import to_json
-from ._step_call import StepCall
-from ._verdicts import GiveBack, Reject
+from .._error_text import cause_of, describe, leaves_of
+from .._journal import Json, prefixed
+from .._log import warn_of
+from .._parts import read_value
+from .._payloads import to_json
+from .._strict import warn_once
+from .._verdicts import GiveBack, Reject
+from .branches import Branch
+from .copies import read_error, write_error
+from .state import State, StepError
+
+if TYPE_CHECKING:
+    from .._step_call import StepCall
 
 _CAUSES_MAX = 100
+_AUXILIARY = re.compile(r"(querator:round:.*?/\d+/)?(querator:(?!round:)|deadline:|first:)")
+_CONTINUED = (
+    "the handler continued after a step's error, so a replay may take another path; "
+    'use strict="0.6", give the step attempts and catch Reject'
+)
 _RUNS_AGAIN = (
     "a retry will run a failed step again, although later steps have run; "
     "if they undo or replace work, give the step attempts and catch Reject"
 )
 
 
-@dataclass(eq=False)
-class StepError:
-    """An error that one call of a step has raised in this attempt."""
-
-    step: str
-    round: Round | None
-    record_name: str
-    error: Exception
-    record: Json
-    branch: Branch
-    number: int
-    successes: int
-    waits: int
-    """The journal's counts when the error was raised."""
-    stored: bool = False
-    incomplete: bool = False
-    write: Future[Json] | None = None
-    beside_wait: bool = False
-    """Another branch of the handler was already waiting."""
-
-    @property
-    def is_written(self) -> bool:
-        return self.stored or self.write is not None
-
-    @property
-    def is_copy(self) -> bool:
-        return self.stored and not self.write
-
-    def may_be_unhandled(self) -> bool:
-        return "next" not in self.record and (not self.branch.task or self.branch.ended_with(self.error))
-
-
-def raise_stored_error(call: StepCall, step: str) -> None:
-    if record := call.stored_value(_record_name(call, step)):
+def raise_stored_error(state: State, call: StepCall, step: str) -> None:
+    if record := call.stored_value(_record_name(state, call, step)):
         copy = read_error(record)
-        noted = _note(call, step, copy.error, record)
+        noted = _note(state, call, step, copy.error, record)
         noted.stored, noted.incomplete = True, not (copy.same_class and record["complete"])
         if not copy.same_class:
-            call.journal.inexact_copy = noted
+            state.inexact_copy = noted
         raise copy.error
 
 
-def note_error(call: StepCall, step: str, error: Exception) -> None:
-    noted = _note(call, step, error, write_error(error) | {"final": False})
+def note_error(state: State, call: StepCall, step: str, error: Exception) -> None:
+    noted = _note(state, call, step, error, write_error(error) | {"final": False})
     noted.beside_wait = bool(call.attempt.waiters) or call.attempt.ending is not None
     with call.attempt.lock:
-        call.journal.unstored_errors.append(noted)
+        state.unstored_errors.append(noted)
 
 
-def _note(call: StepCall, step: str, error: Exception, record: Json) -> StepError:
-    journal, name = call.journal, _record_name(call, step)
+def _note(state: State, call: StepCall, step: str, error: Exception, record: Json) -> StepError:
+    name = _record_name(state, call, step)
     record = read_value(to_json(record))  # The handler may still change the error's attributes.
     with call.attempt.lock:
-        journal.error_count += 1
-        branch = journal.failed_branch = Branch.current(call.blocking, journal.failed_branch)
-        counts = journal.error_count, journal.successes, journal.waits
+        state.error_count += 1
+        branch = state.failed_branch = Branch.current(call.blocking, state.failed_branch)
+        counts = state.error_count, state.successes, state.waits
         noted = StepError(step, call.round, name, error, record, branch, *counts)
-        journal.errors.setdefault(call.stored_name(step), []).append(noted)
+        state.errors.setdefault(call.stored_name(step), []).append(noted)
     return noted
 
 
-def _record_name(call: StepCall, step: str) -> str:
+def _record_name(state: State, call: StepCall, step: str) -> str:
     """A handler may try a step again, so each call has its own record."""
-    number = len(call.journal.errors.get(call.stored_name(step), ())) + 1
+    number = len(state.errors.get(call.stored_name(step), ())) + 1
     return prefixed(f"querator:failed:{number}:", step)
 
 
-def note_next_call(call: StepCall, name: str) -> None:
+def note_next_call(state: State, call: StepCall, name: str) -> None:
     """A copy with another class may have reached another `except`, which shows in the call that follows."""
+    if state.unstored_errors:
+        warn_once(_CONTINUED, queue=call.item.queue, kind=call.item.kind)
     with call.attempt.lock:
-        for each in call.journal.unstored_errors:
+        for each in state.unstored_errors:
             each.record.setdefault("next", name)
         if call.blocking and threading.get_ident() == call.attempt.thread:
-            call.journal.failed_branch = None  # The handler has continued after its fan-out.
-        copy, call.journal.inexact_copy = call.journal.inexact_copy, None
+            state.failed_branch = None  # The handler has continued after its fan-out.
+        copy, state.inexact_copy = state.inexact_copy, None
     if copy and copy.record.get("next", name) != name:
         call.fail(_failed_on_copy(copy, f"{copy.record['next']!r} no longer follows it"))
 
 
-async def store_errors(call: StepCall) -> None:
+async def store_errors(state: State, call: StepCall) -> None:
     """Concurrent branches share each write, so that none of them continues before it is durable."""
-    for each in list(call.journal.unstored_errors):
+    for each in list(state.unstored_errors):
         scoped = call.within(each.round)
         request = scoped.request(each.record_name, value=to_json(each.record), replace=True)
         with scoped.calling_node(each.step):
             with call.attempt.lock:
-                if each not in call.journal.unstored_errors:
+                if each not in state.unstored_errors:
                     continue
                 each.write = each.write or call.attempt.send("queue.checkpoint", request)
             stored = await call.answer(each.write)
             with call.attempt.lock:
-                if each in call.journal.unstored_errors:
+                if each in state.unstored_errors:
                     each.stored = True
-                    call.journal.unstored_errors.remove(each)
+                    state.unstored_errors.remove(each)
                     call.journal.put((request["name"], False), stored)
 
 
-async def settle_errors(call: StepCall, raised: BaseException | None) -> None:
+async def settle_errors(state: State, call: StepCall, raised: BaseException | None) -> None:
     """Decides which errors the next attempt sees. The handler and all of its steps have ended."""
-    errors = [each for of_step in call.journal.errors.values() for each in of_step]
+    errors = [each for of_step in state.errors.values() for each in of_step]
     if isinstance(call.attempt.ending, Exception):
-        await _store_handled(call, raised)
+        await _store_handled(state, call, raised)
     elif call.attempt.ending is None and raised is None:
-        note_next_call(call, "")
+        note_next_call(state, call, "")
     elif call.attempt.ending is None and raised is not None:
-        await _withdraw(call, errors, raised)
+        await _withdraw(state, call, errors, raised)
         if _has_only_replayed(errors, raised):
             call.fail(GiveBack())
     elif unhandled := _unhandled_beside_wait(errors, raised):
         # The signal that the job would wait for may depend on this step, so the job is retried instead.
-        await _withdraw(call, errors, unhandled.error)
+        await _withdraw(state, call, errors, unhandled.error)
         call.fail(unhandled.error)
     else:
         for each in errors:
@@ -154,10 +133,10 @@ def _has_only_replayed(errors: list[StepError], raised: BaseException) -> bool:
     return is_open and all(each.is_copy for each in errors)
 
 
-async def _store_handled(call: StepCall, raised: BaseException | None) -> None:
+async def _store_handled(state: State, call: StepCall, raised: BaseException | None) -> None:
     """Stores the errors of branches that wanted to continue when another branch had ended the attempt."""
     thrown = _ids_of(raised)
-    for each in list(call.journal.unstored_errors):
+    for each in list(state.unstored_errors):
         if "next" in each.record and id(each.error) not in thrown and not each.branch.ended_with(each.error):
             await _replace(call, each, each.record)
 
@@ -174,24 +153,24 @@ def _unhandled_beside_wait(errors: list[StepError], raised: BaseException | None
     return None
 
 
-async def _withdraw(call: StepCall, errors: list[StepError], raised: BaseException) -> None:
-    journal, thrown = call.journal, leaves_of(raised)
+async def _withdraw(state: State, call: StepCall, errors: list[StepError], raised: BaseException) -> None:
+    thrown = leaves_of(raised)
     by_id = {id(leaf): each for each in errors for leaf in (each.error, *leaves_of(each.error))}
     rethrown = {by_id[id(each)] for each in thrown if id(each) in by_id}
     own = [each for each in thrown if id(each) not in by_id and not _is_stored_rejection(each)]
     # An error that has left its branch may have been stored because another branch continued.
     if not own and all(not each.is_written or each.branch.has_raised(each.error) for each in rethrown):
         # Only a later step has failed, so the errors outside its fan-out are kept.
-        await _store_handled(call, raised)
+        await _store_handled(state, call, raised)
         errors = list(rethrown.union(_failed_beside(errors, {*rethrown})))
-    suspects = [each for each in errors if each in rethrown or each.waits == journal.waits]
+    suspects = [each for each in errors if each in rethrown or each.waits == state.waits]
     if incomplete := [each for each in suspects if each.incomplete]:
         if all(isinstance(leaf, Reject) for leaf in thrown):
             return
-        if own or not _has_retraced(call, incomplete):
+        if own or not _has_retraced(state, call, incomplete):
             call.fail(_failed_on_copy(incomplete[0], describe(raised)))
     for each in errors:
-        is_handled = each.successes < journal.successes and not each.branch.has_raised(each.error)
+        is_handled = each.successes < state.successes and not each.branch.has_raised(each.error)
         if each in rethrown and each.record.get("final") and is_handled:
             call.reject(
                 f"the step {each.step!r} cannot run again, because the job has handled its error and waited "
@@ -202,44 +181,47 @@ async def _withdraw(call: StepCall, errors: list[StepError], raised: BaseExcepti
     blamed.update(_failed_beside(errors, blamed))
     withdrawn = []
     for each in errors:
-        is_permanent = each.record.get("final") or each.waits < journal.waits
+        is_permanent = each.record.get("final") or each.waits < state.waits
         # If another step is to blame, running this one again would add its effect to that of its fallback.
         # A replay may have ended before it reached the fallback of a copy.
-        has_fallback = blamed and each not in blamed and (each.is_copy or each.successes < journal.successes)
+        has_fallback = blamed and each not in blamed and (each.is_copy or each.successes < state.successes)
         if each.is_written and (each in rethrown or not (is_permanent or has_fallback)):
             await _replace(call, each, None)
             withdrawn.append(each)
-    if followed := [each for each in withdrawn if each.successes < journal.successes]:
+    if followed := [each for each in withdrawn if each.successes < state.successes]:
         warn_of(call.item, _RUNS_AGAIN, step=followed[0].step)
 
 
-def _has_retraced(call: StepCall, copies: list[StepError]) -> bool:
+def _has_retraced(state: State, call: StepCall, copies: list[StepError]) -> bool:
     """Whether the replay has made the calls of the earlier attempts, and has then got further.
 
     Otherwise, what a copy lacks may have made the handler skip a fallback that has already run.
     """
-    journal = call.journal
+
+    def has_called(stored_name: str) -> bool:
+        return (stored_name, False) in call.journal.names or stored_name in state.errors
+
     following = (call.within(each.round).stored_name(each.record.get("next", "")) for each in copies)
     return (
-        journal.has_run_step
-        and all(map(journal.has_called, following))
-        and journal.has_called_all_stored_steps()
+        state.has_run_step
+        and all(map(has_called, following))
+        and all(signal or has_called(name) or _AUXILIARY.match(name) for name, signal in call.journal.records)
     )
 
 
-async def withdraw_inner_errors(call: StepCall, error: Exception, since: int) -> None:
+async def withdraw_inner_errors(state: State, call: StepCall, error: Exception, since: int) -> None:
     """Steps that a failed step has run in other threads look like steps of the handler, but are nested."""
-    if (journal := call.journal).error_count == since or not call.blocking:
+    if state.error_count == since or not call.blocking:
         return
     with call.attempt.lock:
-        recent = [each for of_step in journal.errors.values() for each in of_step if each.number > since]
+        recent = [each for of_step in state.errors.values() for each in of_step if each.number > since]
     by_id = {id(each.error): each for each in recent}
     if not (cause := by_id.get(id(_step_behind(error, by_id)))):
         return
     for each in {cause, *_failed_beside(recent, {cause})}:
         with call.attempt.lock:
-            journal.errors.pop(call.within(each.round).stored_name(each.step), None)
-            journal.unstored_errors = [other for other in journal.unstored_errors if other is not each]
+            state.errors.pop(call.within(each.round).stored_name(each.step), None)
+            state.unstored_errors = [other for other in state.unstored_errors if other is not each]
         if each.is_written:
             await _replace(call, each, None)
 

@@ -1,17 +1,23 @@
 """Stores an exception as JSON, and restores it without importing a module or calling `__init__`."""
 
+import re
 import sys
 from contextlib import suppress
 from types import MemberDescriptorType
 from typing import Any, NamedTuple, NoReturn
 
-from ._error_text import members, safe_str
-from ._journal import Json
-from ._payloads import to_json
+from .._error_text import members, safe_str, storable_text
+from .._journal import Json
+from .._payloads import to_json
+from .._step_failure import status_and_code
 
-_MESSAGE_CHARACTERS_MAX = 2000
 _RECORD_BYTES_MAX = 32_000
 _VALUE_BYTES_MAX = 8000
+# These are headers, and the fields in which AWS repeats a request's credentials.
+_CREDENTIALS = re.compile(
+    r"(proxy-)?authorization|(set-)?cookie|x-[\w-]*(key|token)|token-\d|canonicalrequest(bytes)?",
+    re.IGNORECASE,
+)
 
 
 class Copy(NamedTuple):
@@ -20,7 +26,19 @@ class Copy(NamedTuple):
 
 
 class _LostValue:
-    """Replaces an attribute that is not JSON. Using it fails, so a replay cannot take another branch."""
+    """Replaces an attribute that is not JSON. Using it fails, so a replay cannot take another branch.
+
+    Only the `known` status and code inside it can be read.
+    """
+
+    def __init__(self, known: Json) -> None:
+        vars(self).update({name: _restored(each) for name, each in known.items()})
+
+    def __getitem__(self, name: str) -> object:
+        return getattr(self, str(name))
+
+    def get(self, name: str, _default: object = None) -> object:
+        return self[name]
 
     def _refuse(self, *_: object) -> NoReturn:
         raise RuntimeError("this attribute of the step's error was not stored, because it is not plain JSON")
@@ -31,15 +49,17 @@ class _LostValue:
         return "<not stored>"
 
 
-def storable_text(text: str) -> str:
-    return text[:_MESSAGE_CHARACTERS_MAX].replace("\0", " ").encode(errors="replace").decode()
+def _restored(known: object) -> object:
+    return _LostValue(known) if isinstance(known, dict) else known
 
 
 def write_error(error: BaseException) -> Json:
     """Never raises. `complete` says whether the record has everything but the traceback and the cause."""
     own, *bases = (_name_of(each) for each in type(error).__mro__ if issubclass(each, Exception))
     message = safe_str(error)
-    brief = {"type": own, "bases": bases, "message": storable_text(message), "complete": False}
+    brief: Json = {"type": own, "bases": bases, "message": storable_text(message), "complete": False}
+    if known := status_and_code(error):
+        brief |= {"known": known}
     with suppress(Exception):  # Any attribute of an exception can be a property that raises.
         record = brief | _details(error)
         record["complete"] = record["complete"] and record["message"] == message
@@ -55,10 +75,23 @@ def _details(error: BaseException) -> Json:
     else:
         details = {"args": error.args} if _is_storable(list(error.args)) else {}
         values |= {name: value for name in _slots(error) if (value := getattr(error, name, None)) is not None}
-    attributes = {name: value for name, value in values.items() if _is_storable(value)}
+    attributes = {name: _without_credentials(value) for name, value in values.items() if _is_storable(value)}
+    if (
+        values.get("hide_parameters") is True
+    ):  # SQLAlchemy keeps them in the error, and only does not print them.
+        attributes.pop("params", None)
     lost = sorted(values.keys() - attributes.keys())
     complete = bool(details) and not lost and all(each["complete"] for each in inner)
     return details | {"attributes": attributes, "lost": lost, "complete": complete}
+
+
+def _without_credentials(value: object) -> object:
+    if isinstance(value, dict):
+        return {
+            name: "<not stored>" if _CREDENTIALS.fullmatch(name) else _without_credentials(each)
+            for name, each in value.items()
+        }
+    return list(map(_without_credentials, value)) if isinstance(value, list) else value
 
 
 def _slots(error: BaseException) -> list[str]:
@@ -113,8 +146,9 @@ def _instance(kind: type[Exception], record: Json, inner: list[Exception]) -> Ex
     builtin: Any = next(each for each in kind.__mro__ if each.__module__ == "builtins")
     error: Exception = builtin.__new__(kind, *([*arguments, inner] if inner else ()))
     object.__setattr__(error, "args", tuple(arguments))
-    lost, slots = dict.fromkeys(record.get("lost", ()), _LostValue()), _slots(error)
-    for name, value in (record.get("attributes", {}) | lost).items():
+    lost, slots = dict.fromkeys(record.get("lost", ()), _LostValue({})), _slots(error)
+    known = {name: _restored(each) for name, each in record.get("known", {}).items()}
+    for name, value in (lost | known | record.get("attributes", {})).items():
         if name in slots:
             object.__setattr__(error, name, value)
         else:

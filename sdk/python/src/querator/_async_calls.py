@@ -1,0 +1,100 @@
+"""Notices the async steps and waits that a handler cancels, or forgets to await."""
+
+from __future__ import annotations
+
+import asyncio
+import functools
+import weakref
+from collections.abc import Callable, Coroutine
+from dataclasses import dataclass
+from typing import Any, NoReturn
+
+from ._items import Item
+from ._step_call import StepCall
+from ._step_errors import StepErrors
+from ._verdicts import Reject
+
+_Work = Coroutine[Any, Any, Any]
+
+
+@dataclass(eq=False, slots=True)
+class _Pending:
+    name: str
+    unstarted: weakref.ref[_Work] | None = None
+
+
+class AsyncCalls:
+    """The calls of one attempt. Owned by the handler's event loop."""
+
+    def __init__(self) -> None:
+        self._pending: set[_Pending] = set()
+        self._dropped: list[str] = []
+        self._rejected: set[asyncio.Task[Any]] = set()
+
+    def watch(self, item: Item[Any], name: str, start: Callable[[], _Work], has_effect: bool) -> _Work:
+        self._pending.add(pending := _Pending(name))
+        work = self._run(item, pending, start, has_effect)
+        pending.unstarted = weakref.ref(work, lambda _: self._dropped.append(name))
+        return work
+
+    async def _run(
+        self, item: Item[Any], pending: _Pending, start: Callable[[], _Work], has_effect: bool
+    ) -> Any:
+        pending.unstarted = None
+        try:
+            return await start()
+        except GeneratorExit:
+            raise
+        except BaseException as error:
+            call = StepCall(item, blocking=False)
+            if isinstance(error, asyncio.CancelledError):
+                if has_effect and isinstance(rule := call.journal.rule, StepErrors):
+                    rule.interrupt(call, pending.name, error)
+            elif call.attempt.is_failing and not call.enclosing and not item.cancelled:
+                # A task group would cancel the running steps as soon as this task raises.
+                await call.attempt.let_others_proceed()
+                if not isinstance(error, Exception):  # The task with the step's error raises first.
+                    await call.attempt.let_others_proceed()
+            elif isinstance(error, Reject) and (task := asyncio.current_task()):
+                self._rejected.add(task)
+            raise
+        finally:
+            self._pending.discard(pending)
+
+    def require_none_dropped(self, call: StepCall) -> None:
+        if self._dropped:
+            _not_awaited(call, self._dropped[0])
+
+    def require_all_awaited(self, call: StepCall) -> None:
+        for task in list(self._rejected):
+            # asyncio clears this flag when anybody reads the task's exception. It has no public equivalent.
+            if getattr(task, "_log_traceback", False) and isinstance(error := task.exception(), Reject):
+                call.fail(error)
+        for pending in list(self._pending):
+            _not_awaited(call, pending.name)
+
+
+def _not_awaited(call: StepCall, name: str) -> NoReturn:
+    call.reject(f"the step or wait {name!r} was never awaited; add await, and redrive the job")
+
+
+def _watched(method: Callable[..., _Work], has_effect: bool) -> Any:
+    @functools.wraps(method)
+    def call(item: Item[Any], *args: object, **kwargs: object) -> _Work:
+        calls = item._attempt.async_calls = item._attempt.async_calls or AsyncCalls()
+        name = str(args[0] if args else kwargs.get("name", kwargs.get("names")))
+        return calls.watch(item, name, functools.partial(method, item, *args, **kwargs), has_effect)
+
+    return call
+
+
+class WatchedItem(Item[Any]):
+    """The class of items since 0.6. An `async def` of `Item` cannot notice a call that is never awaited."""
+
+    once_async = _watched(Item.once_async, has_effect=True)
+    gather_async = _watched(Item.gather_async, has_effect=True)
+    loop_async = _watched(Item.loop_async, has_effect=True)
+    save_async = _watched(Item.save_async, has_effect=False)
+    pause_async = _watched(Item.pause_async, has_effect=False)
+    wait_for_async = _watched(Item.wait_for_async, has_effect=False)
+    wait_for_any_async = _watched(Item.wait_for_any_async, has_effect=False)

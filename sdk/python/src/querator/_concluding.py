@@ -1,0 +1,30 @@
+"""Stores what the next attempt needs, after the handler and its steps have ended."""
+
+from contextlib import suppress
+from typing import Any
+
+from ._attempt import Suspended
+from ._items import Item
+from ._joins import keep_last_results
+from ._outputs import Gather
+from ._step_call import StepCall
+from ._unreadable import settle_unreadable
+
+
+async def conclude(item: Item[Any], raised: BaseException | None, blocking: bool) -> BaseException | None:
+    """Returns the exception that counts as the handler's. An `ending` of the attempt overrides it."""
+    call, attempt = StepCall(item, blocking), item._attempt
+    if not (item.cancelled or attempt.is_concluded):
+        attempt.is_concluded = True
+        with suppress(Suspended):  # The attempt's ending has the reason.
+            raised = await call.journal.rule.settle(call, raised)
+            if isinstance(attempt.ending, Gather):
+                await keep_last_results(call)
+            elif attempt.async_calls and raised is None and attempt.ending is None:
+                attempt.async_calls.require_all_awaited(call)
+        with suppress(Suspended):
+            await settle_unreadable(call)
+    if not attempt.observer:  # The tracebacks would keep the handler's variables in a reference cycle.
+        call.journal.rule.take_errors()
+    attempt.async_calls = None
+    return raised

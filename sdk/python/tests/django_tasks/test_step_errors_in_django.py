@@ -1,0 +1,111 @@
+"""The rules of 0.6 in Django's tasks, and the errors of PostgreSQL's clients."""
+
+from contextlib import suppress
+
+import psycopg
+import pytest
+import sqlalchemy
+from django.core.exceptions import ImproperlyConfigured
+from django.db import connection, transaction
+from django.tasks import task
+from test_steps import run
+from webshop.settings import BACKEND
+from worlds import Effects, simulated
+
+from querator import Done, NewItem, Reject, current_item
+from querator.django import QueratorBackend
+from querator.testing import run_item
+
+effects = Effects()
+
+
+def backend(**options):
+    effects.clear()
+    options = {"STRICT": "0.6", "QUEUE_SETTINGS": {"retry_delay": 0.001}} | options
+    return QueratorBackend("default", {"BACKEND": BACKEND, "QUEUES": [], "OPTIONS": options})
+
+
+@task
+def pay(attempts=None):
+    with suppress(OSError):
+        current_item().once("card", effects.step("card", OSError("declined")), attempts=attempts)
+    current_item().once("ship", effects.step("ship"))
+
+
+@task
+async def pay_async(attempts=None):
+    with suppress(OSError):
+        await current_item().once_async("card", effects.step("card", OSError("declined")), attempts=attempts)
+        await current_item().once_async("ship", effects.step("ship"))
+
+
+@task
+@transaction.atomic
+def totals(year):
+    return {year: 5}
+
+
+@pytest.mark.parametrize("function", [pay, pay_async])
+def test_a_caught_error_is_the_tasks_own(queue, function):
+    result = run(backend(), queue, function)
+    assert (result.status, [each.exception_class for each in result.errors]) == ("FAILED", [OSError])
+    assert effects == ["card"]
+    for limit, attempts in (2, None), (1, 2):
+        assert run(backend(MAX_ATTEMPTS=limit), queue, function, attempts).status == "SUCCESSFUL"
+        assert effects == ["card", "card", "ship"]
+
+
+def test_a_result_that_would_change_fails_the_task(queue):
+    assert "result would not arrive as it was sent" in str(run(backend(), queue, totals, 2030).errors)
+
+
+def test_a_new_parameter_does_not_end_a_task_that_has_steps():
+    worker, item = backend().worker(), NewItem({}, kind=totals.module_path)
+    verdict = run_item(worker, item, checkpoints={"reserve": None})
+    assert (verdict.action, "'year'" in verdict.error) == ("release", True)
+    assert run_item(worker, item, checkpoints={"django.tasks": {}}).action == "reject"
+
+
+def test_an_unknown_strictness_is_refused():
+    with pytest.raises(ImproperlyConfigured, match="STRICT must be"):
+        backend(STRICT="0.7").worker()
+
+
+def with_psycopg():
+    with psycopg.connect() as database:
+        database.execute("SELECT 1 / 0")
+
+
+def with_sqlalchemy():
+    with sqlalchemy.create_engine(
+        "postgresql+psycopg://", poolclass=sqlalchemy.NullPool
+    ).connect() as database:
+        database.exec_driver_sql("SELECT 1 / 0")
+
+
+def with_django():
+    with connection.cursor() as cursor:
+        cursor.execute("SELECT 1 / 0")
+
+
+@pytest.mark.parametrize("query", [with_psycopg, with_sqlalchemy, with_django])
+def test_a_rejection_has_the_sqlstate(query):
+    def handle(item):
+        try:
+            item.once("query", query, attempts=1)
+        except Reject as rejection:
+            return Done(rejection.failure.code)
+
+    assert simulated(handle, crashes=True, worker_options={"strict": "0.6"}).result() == "22012"
+
+
+@pytest.mark.parametrize("query", [with_psycopg, with_sqlalchemy])
+def test_the_copy_of_an_earlier_mode_keeps_the_sqlstate(query):
+    def handle(item):
+        try:
+            item.once("query", query)
+        except (psycopg.DataError, sqlalchemy.exc.DataError) as error:
+            item.pause("nap", 1)
+            return Done(getattr(error, "orig", error).sqlstate)
+
+    assert simulated(handle).result() == "22012"

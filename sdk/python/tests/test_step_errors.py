@@ -1,0 +1,228 @@
+"""The errors of steps in 0.6, where Python has more cases than tests/replay.json."""
+
+import asyncio
+import sys
+import threading
+from concurrent.futures import ThreadPoolExecutor, wait
+from contextlib import contextmanager, suppress
+from dataclasses import dataclass
+
+import pytest
+from worlds import Effects, simulated
+
+from querator import Dead, Done, NewItem, Reject, RetryLater, Tasks, Worker, current_item
+from querator._strict import warn_once
+from querator.testing import Simulation, run_item
+
+needs_task_groups = pytest.mark.skipif(sys.version_info < (3, 11), reason="task groups need Python 3.11")
+
+
+def attempt(handler):
+    return run_item(Worker("jobs", handler, strict="0.6"), 0)
+
+
+@pytest.mark.parametrize("strict", ["0.7", "0.5", 0.6, "", None, 1])
+def test_an_unknown_strictness_is_refused(strict):
+    for make in (Tasks, Worker):
+        with pytest.raises(TypeError, match=r'"0\.6"'):
+            make("jobs", strict=strict)
+
+
+def test_a_caught_error_is_the_handlers_own_for_retry_on_and_middleware(caplog):
+    tasks, error, seen = Tasks("jobs", strict="0.6"), KeyError("bill"), []
+
+    @contextmanager
+    def watch(item):
+        try:
+            yield
+        except Exception as raised:
+            seen.append(raised)
+            raise
+
+    @tasks.task(retry_on=OSError)
+    def order():
+        with suppress(KeyError):
+            current_item().once("bill", Effects().step("bill", error))
+        current_item().save("cursor", 1)
+
+    verdict = run_item(tasks, order.item(), middleware=[watch])
+    assert (verdict.action, verdict.cause, seen) == ("reject", error, [error])
+    assert "give the step attempts and catch Reject" in caplog.text
+
+
+def test_an_earlier_mode_recommends_the_new_one_once(caplog):
+    def handle(item):
+        with suppress(OSError):
+            item.once("mail", Effects().step("mail", OSError()))
+
+    warn_once.cache_clear()
+    assert [run_item(handle, 0).action for _ in range(2)] == ["complete"] * 2
+    assert ['use strict="0.6"' in each for each in caplog.messages] == [True]
+
+
+def test_optional_steps_get_all_their_attempts(world):
+    def handle(item):
+        for name in "abcde":
+            with suppress(Reject):
+                item.once(name, effects.step(name, OSError()), attempts=2)
+        return Done(item.attempts)
+
+    effects = Effects()
+    assert world(handle, strict="0.6").result() == 1
+    assert "".join(effects) == "aabbccddee"
+
+
+@pytest.mark.parametrize(
+    ("options", "error", "delays"),
+    [({}, OSError(), [10, 20, 25]), ({"retry_delay": 2}, OSError(), [2, 4, 8]), ({}, RetryLater(7), [7] * 3)],
+)
+def test_a_step_follows_the_back_off(options, error, delays):
+    tasks, times = Tasks("jobs", keep=600, retry_delay=10, retry_delay_max=25, strict="0.6"), []
+
+    def fail():
+        times.append(current_item()._attempt.clock())
+        raise error
+
+    order = tasks.task(name="order", **options)(lambda: current_item().once("a", fail, attempts=4))
+    with Simulation(tasks) as simulation:
+        order.enqueue()
+        simulation.run()
+    assert [times[n + 1] - times[n] for n in range(3)] == pytest.approx(delays, rel=0.101)
+
+
+@pytest.mark.parametrize("attempts", [None, 1])
+def test_no_fallback_follows_a_cancelled_step(attempts):
+    async def handle(item):
+        try:
+            await asyncio.wait_for(item.once_async("card", asyncio.Event().wait, attempts=attempts), 0.01)
+        except asyncio.TimeoutError:
+            await item.once_async("invoice", effects.step("invoice"))
+
+    effects = Effects()
+    verdict = attempt(handle)
+    assert (verdict.action, effects) == ("retry", [])
+    assert "put a timeout or a race inside" in verdict.error
+
+
+@needs_task_groups
+@pytest.mark.parametrize("attempts", [None, 2])
+def test_a_task_group_does_not_cancel_the_steps_beside_a_failed_one(attempts, caplog):
+    async def handle(item):
+        async def slow():
+            effects.append("slow")
+            await asyncio.sleep(0.02)
+            await item.once_async("inner", effects.step("inner"))
+
+        async def branch():
+            await item.once_async("slow", slow)
+            await item.once_async("next", effects.step("next"))
+
+        async with asyncio.TaskGroup() as group:
+            group.create_task(branch())
+            group.create_task(item.once_async("card", effects.step("card", OSError()), attempts=attempts))
+
+    effects = Effects()
+    simulated(handle, worker_options={"strict": "0.6"}).result()
+    assert effects == ["slow", "card", "inner", "next", "card"]
+    assert "tried to continue" not in caplog.text
+
+
+@needs_task_groups
+def test_a_task_group_can_wait_and_gather(world, caplog):
+    async def handle(item):
+        if item.part is None:
+            async with asyncio.TaskGroup() as group:
+                group.create_task(item.pause_async("nap", 0.01))
+                for name in "ab":
+                    group.create_task(item.gather_async(name, [NewItem(0)]))
+
+    world(handle, strict="0.6").result()
+    assert "handler failed" not in caplog.text
+
+
+def test_a_thread_that_a_step_starts_belongs_to_that_step(world):
+    def handle(item):
+        def outer():
+            with ThreadPoolExecutor(1) as pool:
+                wait([pool.submit(item.once, "inner", effects.step("inner", *[KeyError()] * 9))])
+
+        try:
+            item.once("outer", outer, attempts=4)
+        except Reject as rejection:
+            return Done(rejection.failure.type)
+
+    effects = Effects()
+    assert (world(handle, strict="0.6").result(), effects) == ("KeyError", ["inner"] * 4)
+
+
+def test_an_error_in_a_thread_that_nobody_joins_fails_the_attempt():
+    def handle(item):
+        def charge():
+            started.set()
+            raise OSError("declined")
+
+        pool.submit(item.once, "charge", charge)
+        started.wait(60)
+
+    started = threading.Event()
+    with ThreadPoolExecutor(1) as pool:
+        assert attempt(handle).error == "OSError: declined"
+
+
+@pytest.mark.filterwarnings("ignore:coroutine .* was never awaited")
+@pytest.mark.parametrize(
+    "forget", [lambda item: item.once_async("a", int), lambda item: item.pause_async("a", 9)]
+)
+@pytest.mark.parametrize("continues", [True, False])
+def test_a_forgotten_await_rejects_the_job(forget, continues):
+    async def handle(item):
+        forget(item)
+        if continues:
+            await item.once_async("ship", effects.step("ship"))
+
+    effects = Effects()
+    verdict = attempt(handle)
+    assert (verdict.action, "'a' was never awaited" in verdict.error, effects) == ("reject", True, [])
+
+
+@pytest.mark.parametrize(("looks", "action"), [(True, "complete"), (False, "reject")])
+def test_a_rejection_that_nobody_has_looked_at_rejects_the_job(looks, action):
+    async def handle(item):
+        task = asyncio.create_task(item.once_async("card", Effects().step("card", Reject("declined"))))
+        await (asyncio.gather(task, return_exceptions=True) if looks else asyncio.wait([task]))
+
+    assert attempt(handle).action == action
+
+
+def test_replays_are_compared_after_a_handler_has_rejected_in_place_of_an_error():
+    def handle(item):
+        try:
+            item.once("card", lambda: 1 / 0)
+        except ZeroDivisionError as error:
+            raise Reject("given up") from error
+
+    with pytest.raises(Dead, match="given up"):
+        simulated(handle, worker_options={"strict": "0.6"}, compare_replays=True).result()
+
+
+def test_a_subclass_of_reject_keeps_its_own_failure():
+    @dataclass
+    class Refused(Reject):
+        failure: str
+        order: int
+
+    assert (Refused("mine", 1).failure, Reject("why").failure) == ("mine", None)
+    assert not hasattr(Reject("why"), "other")
+
+
+def test_the_longest_delay_of_concurrent_steps_applies():
+    async def fail(delay):
+        await asyncio.sleep(0)
+        raise RetryLater(delay)
+
+    async def handle(item):
+        await asyncio.gather(
+            *(item.once_async(f"s{n}", lambda n=n: fail(n), attempts=2) for n in (1, 600, 2))
+        )
+
+    assert attempt(handle).delay == 600
