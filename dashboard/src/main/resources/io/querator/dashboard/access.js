@@ -93,12 +93,8 @@ const rest = seen =>
     ? html`<p class="foot"><span>Each list shows at most ${number(LISTED)} entries. <a href=${link(['access'], { namespace: seen.namespace, all: 1 })}>Show all</a></span></p>`
     : nothing;
 
-/** @param {import('./router.js').Route} route @returns {import('./app.js').Page<Seen>} */
+/** @param {import('./router.js').Route} route @returns {import('./app.js').PageBody<Seen>} */
 export const access = ({ query }) => ({
-  nav: 'access',
-  title: 'Access',
-  needs: 'access.overview',
-  still: true,
   load: async signal => {
     const namespace = query.get('namespace') ?? SYSTEM;
     const { namespaces = [], ...lists } = await call('access.overview', { namespace, limit: query.has('all') ? LISTED_MAX : LISTED }, signal);

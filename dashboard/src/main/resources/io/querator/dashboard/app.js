@@ -12,7 +12,6 @@ import { byReference } from './reference.js';
 import { search } from './search.js';
 import { askForKey } from './signin.js';
 import { themeName, turnTheme } from './theme.js';
-import { access } from './access.js';
 import { cluster } from './cluster.js';
 import { dead } from './dead.js';
 import { deliveries } from './deliveries.js';
@@ -99,7 +98,7 @@ const shell = { draw, stay, go };
  * A page whose modules are fetched only when it is opened.
  *
  * @template T
- * @param {{nav: string, title: string, needs: string}} head
+ * @param {{nav: string, title: string, needs: string, still?: boolean}} head
  * @param {() => Promise<PageBody<T>>} fetchBody
  * @returns {Page<T>}
  */
@@ -136,7 +135,7 @@ function open() {
     case 'cluster':
       return cluster();
     case 'access':
-      return access(route);
+      return lazily({ nav: 'access', title: 'Access', needs: 'access.overview', still: true }, async () => (await import('./access.js')).access(route));
     case 'find':
       return /^reference:/.test(route.query.get('text') ?? '') ? byReference(route, shell) : search(route);
     default:

@@ -77,13 +77,15 @@ class DashboardPageTest {
 
   @Test
   void servesExactlyWhatItsScriptsImport() {
-    assertThat(withImports("app.js", "ui.css", "mark.svg", "uplot.js", "uplot.css", "item.js"))
+    assertThat(
+            withImports(
+                "app.js", "ui.css", "mark.svg", "uplot.js", "uplot.css", "item.js", "access.js"))
         .isEqualTo(Dashboard.load(false).names());
   }
 
-  /// The charts and the page of an item are loaded on demand, and no page has both.
+  /// The charts, the page of an item and the page Access are each loaded on demand.
   @ParameterizedTest
-  @ValueSource(strings = {"uplot.js uplot.css", "item.js"})
+  @ValueSource(strings = {"uplot.js uplot.css", "item.js", "access.js"})
   void staysSmallOnEveryPage(String onDemand) {
     int bytes = compressed("/").body().length;
     for (String name : withImports(("app.js ui.css mark.svg " + onDemand).split(" "))) {
