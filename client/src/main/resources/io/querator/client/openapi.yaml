@@ -6976,7 +6976,7 @@ components:
       additionalProperties: false
       properties:
         code:
-          description: One of `paused`, `storage_away`, `not_served`, `counting`, `no_consumer`, `busy`, `leased`, `failing`, `retrying`, `scheduled`, `dying` (moving to the dead-letter queue), `no_items`, `draining`, `schedule_missed`, `schedule_skipped`, `queue_limit`, `tenant_paused`, `tenant_limit`, `group`, `too_many_holds`, `held_back`, `outbox_held` and `outbox_refused`. For callers with the permission `system.health`, it can be the `kind` of a finding about the queue. If workers keep releasing the same items, it can be `given_back`. While a node is short of memory, it can be `waiting_for_memory`. If a node has the setting `hold`, it can be `on_hold`. With push delivery, it can be `endpoint_resting`, `endpoint_failing`, `in_flight`, `push_stalled` or `not_pushed`. Other work without progress has `subscription_stalled`, `transfer_stalled` or `outbox_stalled`. With `keep`, it can be `topic`, `behind`, `subscription_paused`, `subscription_ended`, `subscription_missed` or `subscription_suspect`. With workflows, it can be `waiting_for_parts`, `waiting_for_signal`, `sleeping`, `join_blocked` or `schedule_blocked`. For an item, it can also be `waiting`, `redriven`, `gone`, `completed`, `died`, `cancelling`, `cancelled`, `was_redriven`, `split` (waiting for parts), `parts`, or the `obstacle` of a part. Later versions may add codes.
+          description: One of `paused`, `storage_away`, `not_served`, `counting`, `no_consumer`, `busy`, `leased`, `failing`, `retrying`, `scheduled`, `dying` (moving to the dead-letter queue), `no_items`, `draining`, `schedule_missed`, `schedule_skipped`, `queue_limit`, `tenant_paused`, `tenant_limit`, `group`, `too_many_holds`, `held_back`, `outbox_held` and `outbox_refused`. For callers with the permission `system.health`, it can be the `kind` of a finding about the queue. If workers keep releasing the same items, it can be `given_back`. The records of the SDKs give `unreadable`, `steps_failing`, `step_failed`, `step_response` and `step_continued`. While a node is short of memory, it can be `waiting_for_memory`. If a node has the setting `hold`, it can be `on_hold`. With push delivery, it can be `endpoint_resting`, `endpoint_failing`, `in_flight`, `push_stalled` or `not_pushed`. Other work without progress has `subscription_stalled`, `transfer_stalled` or `outbox_stalled`. With `keep`, it can be `topic`, `behind`, `subscription_paused`, `subscription_ended`, `subscription_missed` or `subscription_suspect`. With workflows, it can be `waiting_for_parts`, `waiting_for_signal`, `sleeping`, `join_blocked` or `schedule_blocked`. For an item, it can also be `waiting`, `redriven`, `gone`, `completed`, `died`, `cancelling`, `cancelled`, `was_redriven`, `split` (waiting for parts), `parts`, or the `obstacle` of a part. Later versions may add codes.
           type: string
           x-protobuf-name: code
           x-protobuf-number: 1
@@ -7001,7 +7001,7 @@ components:
           x-protobuf-number: 4
           x-protobuf-type: string
         id:
-          description: For `join_blocked` and `schedule_blocked`, the origin of the item that waits for its parts.
+          description: For `join_blocked` and `schedule_blocked`, the origin of the item that waits for its parts. For a queue with `unreadable`, the origin of one such job.
           type: string
           x-protobuf-name: id
           x-protobuf-number: 310
@@ -8112,7 +8112,7 @@ components:
           x-protobuf-number: 14
           x-protobuf-type: int32
         notices:
-          description: 'Sorted by severity: `not_served`, `stalled`, `paused`, `no_consumer`, `endpoint_resting`, `stuck`, `failing`, `growing`, `schedule_blocked`, `join_blocked`, `retrying`, `late`, `held_back`, `behind`.'
+          description: 'Sorted by severity: `not_served`, `stalled`, `paused`, `no_consumer`, `endpoint_resting`, `stuck`, `failing`, `growing`, `schedule_blocked`, `unreadable`, `steps_failing`, `join_blocked`, `retrying`, `late`, `held_back`, `behind`.'
           type: array
           items: {type: string}
           x-protobuf-name: notices

@@ -33,6 +33,8 @@ export const NOTICES = {
   failing: ['dead', 'most attempts fail'],
   growing: ['dead', 'falls behind'],
   schedule_blocked: ['dead', 'schedule is blocked'],
+  unreadable: ['dead', 'job is unreadable'],
+  steps_failing: ['warn', 'steps are failing'],
   join_blocked: ['warn', 'join is blocked'],
   retrying: ['warn', 'items are retrying'],
   late: ['warn', 'items wait long'],

@@ -9,8 +9,9 @@ import io.querator.service.NodeService;
 public final class CheckpointCalls {
   private CheckpointCalls() {}
 
-  public static void register(CallHandlers.Builder calls, NodeService service, Routes routes) {
-    CheckpointHandler checkpoint = new CheckpointHandler(service, routes);
+  public static void register(
+      CallHandlers.Builder calls, NodeService service, Routes routes, RecentGiveBacks giveBacks) {
+    CheckpointHandler checkpoint = new CheckpointHandler(service, routes, giveBacks);
     SignalHandler signal = new SignalHandler(service, routes);
     ListCheckpointsHandler list = new ListCheckpointsHandler(service, routes);
     calls

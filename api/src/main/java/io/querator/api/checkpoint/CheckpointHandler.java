@@ -19,6 +19,7 @@ import io.querator.client.message.Checkpoint;
 import io.querator.client.message.QueueCheckpointRequest;
 import io.querator.queue.ItemId;
 import io.querator.queue.JobCommand;
+import io.querator.queue.Outcome;
 import io.querator.queue.Partition;
 import io.querator.queue.budget.MemoryPool;
 import io.querator.queue.checkpoint.CheckpointReader;
@@ -27,11 +28,13 @@ import io.querator.queue.checkpoint.WriteResult;
 import io.querator.service.NodeService;
 import io.querator.service.ServedQueue;
 import io.querator.service.routing.PartitionSlot;
+import io.querator.storage.state.checkpoint.CheckpointIndex;
 import io.querator.storage.state.checkpoint.CheckpointRecord;
 import io.querator.storage.state.checkpoint.Round;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.OptionalInt;
 
 /// Handles `queue.checkpoint`.
@@ -40,9 +43,11 @@ final class CheckpointHandler implements CallHandler<QueueCheckpointRequest, Che
   private final NodeService service;
   private final QueueLookup queues;
   private final Deadlines deadlines;
+  private final RecentGiveBacks giveBacks;
   private final PartitionCall<QueueCheckpointRequest, Checkpoint> partition;
 
-  CheckpointHandler(NodeService service, Routes routes) {
+  CheckpointHandler(NodeService service, Routes routes, RecentGiveBacks giveBacks) {
+    this.giveBacks = giveBacks;
     this.service = service;
     queues = new QueueLookup(service);
     deadlines = new Deadlines(service.clock());
@@ -95,8 +100,25 @@ final class CheckpointHandler implements CallHandler<QueueCheckpointRequest, Che
       return CheckpointMessages.of(withValue(earlier, slot, deadline)).build();
     }
     var refused = new RefusedIds.Request(queue, slot, "checkpointed", deadline);
-    return CheckpointMessages.of(result, queues.memory(queue, context))
-        .orElseThrow(() -> new RefusedIds(service.items()).explain(refused, List.of(id)));
+    Checkpoint stored =
+        CheckpointMessages.of(result, queues.memory(queue, context))
+            .orElseThrow(() -> new RefusedIds(service.items()).explain(refused, List.of(id)));
+    if (request.getReplace()) {
+      SdkRecord.of(stored)
+          .ifPresent(
+              record -> giveBacks.add(slot.key(), record, () -> origin(queue, slot, id, deadline)));
+    }
+    return stored;
+  }
+
+  /// Returns empty if the lease has just ended, or if the partition does not answer.
+  private static Optional<String> origin(
+      ServedQueue queue, PartitionSlot slot, ItemId leased, long deadline) {
+    var command = new JobCommand.Checkpoints<>(new CheckpointRequest.IndexOfLeased(leased));
+    return queue.call(slot, command, deadline)
+            instanceof Outcome.Done<Optional<CheckpointIndex>>(var index)
+        ? index.map(CheckpointIndex::origin)
+        : Optional.empty();
   }
 
   private static CheckpointRecord withValue(

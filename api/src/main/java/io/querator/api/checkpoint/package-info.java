@@ -1,5 +1,6 @@
 /// The calls that write and list checkpoints and signals. Start with
-/// [io.querator.api.checkpoint.CheckpointCalls]. The handlers have no mutable state.
+/// [io.querator.api.checkpoint.CheckpointCalls]. The only mutable state is in
+/// [io.querator.api.checkpoint.RecentGiveBacks].
 @NullMarked
 package io.querator.api.checkpoint;
 

@@ -2,6 +2,8 @@ package io.querator.api.diagnose;
 
 import io.querator.api.CallHandlers;
 import io.querator.api.QueueLookup;
+import io.querator.api.checkpoint.JobRecordsReader;
+import io.querator.api.checkpoint.RecentGiveBacks;
 import io.querator.api.field.Deadlines;
 import io.querator.api.item.FindItemHandler;
 import io.querator.api.item.SearchItemsHandler;
@@ -32,13 +34,16 @@ public final class DiagnoseCalls {
       ScheduleHandlers schedules,
       OutboxReports outboxes,
       LocalPush push,
-      List<MemoryPool> pools) {
+      List<MemoryPool> pools,
+      RecentGiveBacks recent) {
     QueueLookup queues = new QueueLookup(service);
     Deadlines deadlines = new Deadlines(service.clock());
     ExplainItemHandler item = new ExplainItemHandler(service, queues, deadlines, routes);
     FailuresHandler summaries =
         new FailuresHandler(service, queues, deadlines, routes, SUMMARY_TIMEOUT);
     PushReports pushes = new PushReports(service.queues(), routes, push);
+    GiveBackReports giveBacks = new GiveBackReports(service, routes, recent);
+    JobRecordsReader records = new JobRecordsReader(service, routes);
     ExplainHandler explain =
         new ExplainHandler(
             service,
@@ -54,7 +59,11 @@ public final class DiagnoseCalls {
             new HoldReasons(service, routes, new ShownSchedules(schedules)),
             new MemoryReasons(service.member().node(), routes, pools),
             new WorkerReasons(
-                summaries, new SearchItemsHandler(queues, deadlines, routes, service.stats())));
+                summaries,
+                new SearchItemsHandler(queues, deadlines, routes, service.stats()),
+                records),
+            records,
+            giveBacks);
     FailuresHandler failures =
         new FailuresHandler(service, queues, deadlines, routes, FAILURES_TIMEOUT);
 
@@ -63,7 +72,10 @@ public final class DiagnoseCalls {
         .on(Call.QUEUE_FAILURES, failures, failures.part())
         .on(
             Call.QUEUES_OVERVIEW,
-            new OverviewHandler(service, queues, summaries, outboxes, pushes),
-            (_, _) -> pushes.restingHere());
+            new OverviewHandler(service, queues, summaries, outboxes, pushes, giveBacks),
+            (request, _) ->
+                request.equals(GiveBackReports.REQUEST)
+                    ? giveBacks.summariesHere()
+                    : pushes.restingHere());
   }
 }

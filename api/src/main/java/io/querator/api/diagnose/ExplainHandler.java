@@ -6,6 +6,8 @@ import io.querator.api.QueueLookup;
 import io.querator.api.Refusals;
 import io.querator.api.ReplyException;
 import io.querator.api.RequestContext;
+import io.querator.api.checkpoint.JobRecords;
+import io.querator.api.checkpoint.JobRecordsReader;
 import io.querator.api.outbox.OutboxReports;
 import io.querator.api.queue.QueueInfos;
 import io.querator.client.ReplyCode;
@@ -16,6 +18,7 @@ import io.querator.client.message.QueueExplainResponse;
 import io.querator.client.message.QueueItem;
 import io.querator.client.message.QueueLineup;
 import io.querator.client.message.QueueReason;
+import io.querator.client.message.StorageItem;
 import io.querator.client.message.StorageItemsFindRequest;
 import io.querator.service.NodeService;
 import io.querator.service.ServedQueue;
@@ -51,7 +54,9 @@ public record ExplainHandler(
     PushReports pushes,
     HoldReasons holds,
     MemoryReasons memory,
-    WorkerReasons workers)
+    WorkerReasons workers,
+    JobRecordsReader records,
+    GiveBackReports giveBacks)
     implements CallHandler<QueueExplainRequest, QueueExplainResponse> {
   private static final FailuresHandler.Size FAILURES = new FailuresHandler.Size(1_000, 5);
 
@@ -82,10 +87,15 @@ public record ExplainHandler(
       new PushReasons(target, pushed.orElse(null), condition).write(answer);
     }
     answer.addAllReasons(HoldReasons.ofOutboxes(queue, tables));
+    List<QueueReason> givenBack = giveBacks.of(queue, condition.stats(), context);
+    answer.addAllReasons(givenBack);
     Set<String> resting = PushReports.isUrlResting(queue, pushed) ? Set.of(queue.name()) : Set.of();
     new QueueDetails(queue, condition, service.router(), service.member().node())
         .write(
-            lines(queues, queue, condition.stats(), context.access()).withResting(resting), answer);
+            lines(queues, queue, condition.stats(), context.access())
+                .withResting(resting)
+                .withGiveBacks(Map.of(queue.name(), GiveBackReports.Summary.of(givenBack))),
+            answer);
     answer.setInfo(QueueInfos.of(queue.record(), context.access()));
     new StallReasons(queue.record(), condition, tables).write(answer);
     if (!lineup.equals(Lineups.NONE)) {
@@ -106,7 +116,7 @@ public record ExplainHandler(
   }
 
   /// The part that another node asks for: the location of one item, or this node's lineup, push
-  /// status, hold and waits for memory.
+  /// status, hold, recent give-backs and waits for memory.
   QueueExplainResponse part(QueueExplainRequest request, RequestContext context) {
     if (!request.getId().isEmpty()) {
       return item.part().handle(request, context);
@@ -115,7 +125,8 @@ public record ExplainHandler(
     QueueExplainResponse.Builder answer =
         QueueExplainResponse.newBuilder()
             .setLineup(lineups.here(queue))
-            .addAllReasons(memory.here(queue));
+            .addAllReasons(memory.here(queue))
+            .addAllReasons(giveBacks.here(queue));
     holds.here(queue).ifPresent(answer::addReasons);
     pushes.here(queue).ifPresent(answer::setPush);
     return answer.build();
@@ -166,12 +177,17 @@ public record ExplainHandler(
       workers.writeIfStuck(answer, queue, condition(queue), context);
     }
     read(request, context).ifPresent(answer::setItem);
+    StorageItem job = answer.getItem().getItem();
+    Optional<JobRecords> stored =
+        StepReasons.concern(code, job) ? records.read(queue, job, context) : Optional.empty();
+    stored.ifPresent(
+        all -> answer.addAllReasons(StepReasons.of(code, job, all, service.calendar().instant())));
     if (code.equals(ItemReason.WAITING) || code.equals(Reasons.SCHEDULED)) {
-      WorkerReasons.writeIfGivenBack(answer, queue);
+      WorkerReasons.writeIfGivenBack(answer, queue, stored.orElseGet(JobRecords::new));
     }
     parts.write(answer, context);
     CommandAdvice.write(answer);
-    JobReasons.ofRedrive(answer.getItem().getItem(), Micros.of(service.calendar().instant()))
+    JobReasons.ofRedrive(job, Micros.of(service.calendar().instant()))
         .ifPresent(answer::addReasons);
     return answer.build();
   }

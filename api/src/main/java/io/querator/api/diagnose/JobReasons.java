@@ -24,6 +24,8 @@ final class JobReasons {
   /// The code for an item that waits for its parts.
   static final String SPLIT = "split";
 
+  static final String DIED = "died";
+
   private static final int SIGNALS_MAX = 5;
 
   private JobReasons() {}
@@ -84,7 +86,7 @@ final class JobReasons {
 
   private static QueueReason died(String reason, String ago) {
     return Reasons.reason(
-        "died",
+        DIED,
         0,
         "It died %s ago (%s).".formatted(ago, reason),
         "See its failures. If the queue has a dead-letter queue, redrive it from there.");

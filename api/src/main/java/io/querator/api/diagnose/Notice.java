@@ -33,6 +33,10 @@ enum Notice {
   GROWING(queue -> grows(queue) && !queue.isThrottled()),
   /// A blocked join holds up the later runs of a schedule.
   SCHEDULE_BLOCKED(queue -> queue.stats().chains().suspended().blocked().schedules() > 0),
+  /// Workers have been giving a job back for minutes, because their code cannot read it.
+  UNREADABLE(queue -> queue.giveBacks().unreadable()),
+  /// Like [#FAILING], for steps with their own attempts, whose errors fail no attempt of the job.
+  STEPS_FAILING(queue -> fails(queue.giveBacks().stepErrors(), queue.stats().recent())),
   /// An item waits for parts that make no progress; see [io.querator.service.join.Obstacle].
   JOIN_BLOCKED(queue -> queue.stats().chains().suspended().blocked().joins() > 0),
   /// More items wait for their backoff to end than were completed in the last minute.
@@ -70,7 +74,8 @@ enum Notice {
       int notServed,
       boolean dead,
       long now,
-      boolean resting) {
+      boolean resting,
+      GiveBackReports.Summary giveBacks) {
     boolean isLeasedFrom() {
       return !dead && !definition.keeping().topic() && !definition.pause().lease();
     }
@@ -171,7 +176,10 @@ enum Notice {
 
   /// See [#FAILING].
   static boolean fails(RecentWork recent) {
-    long failed = recent.sum(Kind.FAILED, RecentWork.MINUTE_POINTS);
+    return fails(recent.sum(Kind.FAILED, RecentWork.MINUTE_POINTS), recent);
+  }
+
+  private static boolean fails(long failed, RecentWork recent) {
     return failed >= FAILURES_MIN && failed > recent.sum(Kind.COMPLETED, RecentWork.MINUTE_POINTS);
   }
 

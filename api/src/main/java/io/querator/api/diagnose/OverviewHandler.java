@@ -29,7 +29,8 @@ record OverviewHandler(
     QueueLookup queues,
     FailuresHandler failures,
     OutboxReports outboxes,
-    PushReports pushes)
+    PushReports pushes,
+    GiveBackReports giveBacks)
     implements CallHandler<QueuesOverviewRequest, QueuesOverviewResponse> {
   private static final int WITH_FAILURES_MAX = 3;
   private static final FailuresHandler.Size FAILURES = new FailuresHandler.Size(200, 0);
@@ -43,13 +44,16 @@ record OverviewHandler(
     queues.checkLoaded();
     Collection<ServedQueue> served = queues.shown(context.access());
     ClusterStats.All stats = service.stats().all(served);
-    OverviewLines lines =
+    OverviewLines counted =
         OverviewLines.of(
-                served,
-                stats.queues(),
-                new UnservedPartitions(service.member()),
-                Micros.of(service.calendar().instant()))
-            .withResting(pushes.resting(served, context));
+            served,
+            stats.queues(),
+            new UnservedPartitions(service.member()),
+            Micros.of(service.calendar().instant()));
+    OverviewLines lines =
+        counted
+            .withResting(pushes.resting(served, context))
+            .withGiveBacks(giveBacks.summaries(served, counted::stats, context));
     List<QueueOverview.Builder> all = served.stream().map(lines::line).toList();
     List<QueueOverview.Builder> matching =
         all.stream()

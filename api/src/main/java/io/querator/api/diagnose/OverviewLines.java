@@ -32,7 +32,8 @@ public record OverviewLines(
     Set<String> deadQueues,
     UnservedPartitions unserved,
     long now,
-    Set<String> resting) {
+    Set<String> resting,
+    Map<String, GiveBackReports.Summary> giveBacks) {
   /// A list of zeros in Protobuf's own list type, which a builder copies in one step. Adding the
   /// points one by one would reallocate the builder's list six times.
   private static final List<Integer> ZEROS =
@@ -49,11 +50,15 @@ public record OverviewLines(
         queues.stream()
             .map(queue -> queue.record().definition().deadQueue())
             .collect(Collectors.toSet());
-    return new OverviewLines(stats, deadQueues, unserved, now, Set.of());
+    return new OverviewLines(stats, deadQueues, unserved, now, Set.of(), Map.of());
   }
 
   OverviewLines withResting(Set<String> names) {
-    return new OverviewLines(stats, deadQueues, unserved, now, names);
+    return new OverviewLines(stats, deadQueues, unserved, now, names, giveBacks);
+  }
+
+  OverviewLines withGiveBacks(Map<String, GiveBackReports.Summary> byQueue) {
+    return new OverviewLines(stats, deadQueues, unserved, now, resting, byQueue);
   }
 
   QueueStats stats(String queue) {
@@ -69,7 +74,14 @@ public record OverviewLines(
     QueueOverview.Builder line = numbers(known).setPartitions(queue.partitions().size());
     boolean dead = deadQueues.contains(queue.name());
     Subject subject =
-        new Subject(known, definition, notServed, dead, now, resting.contains(queue.name()));
+        new Subject(
+            known,
+            definition,
+            notServed,
+            dead,
+            now,
+            resting.contains(queue.name()),
+            giveBacks.getOrDefault(queue.name(), GiveBackReports.Summary.NONE));
     Notice.of(subject).forEach(notice -> line.addNotices(notice.text()));
     addSuspended(line, known.chains().suspended());
     if (known.chains().suspended().counts().total() > 0) {

@@ -66,6 +66,11 @@ final class Words {
     return String.join(", ", words.subList(0, last)) + " and " + words.get(last);
   }
 
+  /// Makes a user-supplied text the end of a sentence.
+  static String ending(String text) {
+    return text.endsWith(".") || text.endsWith("…") ? text : text + ".";
+  }
+
   /// Quotes a user-supplied name, and shortens it if it is long.
   static String quoted(String name) {
     boolean fits = Text.utf8Bytes(name) <= NAME_BYTES_MAX;

@@ -3,6 +3,8 @@ package io.querator.api.diagnose;
 import io.querator.api.CallHandler;
 import io.querator.api.ReplyException;
 import io.querator.api.RequestContext;
+import io.querator.api.checkpoint.JobRecords;
+import io.querator.api.checkpoint.JobRecordsReader;
 import io.querator.client.message.FailureCause;
 import io.querator.client.message.FoundItem;
 import io.querator.client.message.QueueExplainResponse;
@@ -23,16 +25,22 @@ import java.util.stream.Stream;
 
 /// Recognizes workers that are stuck, or that keep giving items back, and replaces the advice to
 /// start more of them. Workers report neither state, so the evidence is the errors and the release
-/// counts of a sample of the items.
+/// counts of a sample of the items. [StepReasons] explains the releases that have a recorded
+/// reason.
 record WorkerReasons(
     FailuresHandler failures,
-    CallHandler<StorageItemsSearchRequest, StorageItemsSearchResponse> search) {
+    CallHandler<StorageItemsSearchRequest, StorageItemsSearchResponse> search,
+    JobRecordsReader records) {
   private static final String GIVEN_BACK = "given_back";
 
   /// A deploy alone can release an item once or twice.
   private static final int RELEASES_MIN = 3;
 
   private static final int SAMPLE = 100;
+
+  /// The checkpoints of at most this many jobs of the sample are read.
+  private static final int WORKFLOWS_MAX = 3;
+
   private static final int KINDS_MAX = 5;
   private static final int ABANDONED_SECONDS = 60;
   private static final Set<String> ABOUT_READY_ITEMS =
@@ -46,7 +54,7 @@ record WorkerReasons(
       " Check their logs and health probes, fix or cancel the jobs that hang, and restart them.";
   private static final String DEPLOY =
       "Workers give back an item whose kind or arguments they do not know. Check their logs, and"
-          + " deploy the missing handler or cancel the item.";
+          + " deploy the missing handler, list a removed argument as retired, or cancel the item.";
 
   /// Completes the answer about a queue.
   void writeForQueue(
@@ -69,9 +77,12 @@ record WorkerReasons(
   }
 
   /// Completes the answer about a waiting or scheduled item.
-  static void writeIfGivenBack(QueueExplainResponse.Builder answer, ServedQueue queue) {
+  static void writeIfGivenBack(
+      QueueExplainResponse.Builder answer, ServedQueue queue, JobRecords stored) {
     StorageItem item = answer.getItem().getItem();
-    if (hasWorkers(queue) && item.getReleases() >= RELEASES_MIN) {
+    if (stored.unreadable().isPresent()) {
+      replaceAdvice(answer, StepReasons.DEPLOY);
+    } else if (hasWorkers(queue) && isOftenReleased(item) && !explains(stored, item)) {
       answer.addReasons(givenBackReason(List.of(item)));
       replaceAdvice(answer, DEPLOY);
     }
@@ -145,15 +156,39 @@ record WorkerReasons(
     StorageItemsSearchRequest.Builder request =
         StorageItemsSearchRequest.newBuilder().setQueueName(queue.name()).setLimit(SAMPLE);
     try {
-      return Stream.of("scheduled", "waiting")
-          .map(state -> search.handle(request.setState(state).build(), context))
-          .flatMap(found -> found.getItemsList().stream())
-          .map(FoundItem::getItem)
-          .filter(item -> item.getReleases() >= RELEASES_MIN)
-          .toList();
+      List<StorageItem> items =
+          Stream.of("scheduled", "waiting")
+              .map(state -> search.handle(request.setState(state).build(), context))
+              .flatMap(found -> found.getItemsList().stream())
+              .map(FoundItem::getItem)
+              .filter(WorkerReasons::isOftenReleased)
+              .toList();
+      boolean workflowsToo =
+          items.stream()
+              .filter(StorageItem::getHasCheckpoints)
+              .limit(WORKFLOWS_MAX)
+              .noneMatch(item ->
+                  records
+                      .read(queue, item, context)
+                      .filter(stored -> explains(stored, item))
+                      .isPresent());
+      return items.stream().filter(item -> workflowsToo || !item.getHasCheckpoints()).toList();
     } catch (ReplyException | StorageException.Unavailable | StorageException.Fenced e) {
       return List.of(); // The other reasons are needed most while the items cannot be read.
     }
+  }
+
+  /// A job that waits within its workflow has been run since its last release.
+  private static boolean isOftenReleased(StorageItem item) {
+    return item.getReleases() >= RELEASES_MIN && !item.hasContinuesAt();
+  }
+
+  /// Whether the releases have another cause than a missing handler. A loop discards the errors of
+  /// its earlier rounds, so its releases are suspect only while it may be in the delay of one.
+  private static boolean explains(JobRecords stored, StorageItem item) {
+    return stored.explainsRelease()
+        || item.getReleases() - stored.countedErrors() < RELEASES_MIN
+        || (stored.hasEarlierRounds() && !item.hasEnqueueAt() && item.getGroup().isEmpty());
   }
 
   private static QueueReason givenBackReason(List<StorageItem> items) {

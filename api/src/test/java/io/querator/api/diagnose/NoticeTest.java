@@ -73,7 +73,8 @@ class NoticeTest {
     QueueDefinition definition =
         new QueueDefinition(
             "", "", Duration.ofMinutes(10), Duration.ofHours(1), 0, 1, RetryRule.NONE, pause);
-    return Notice.of(new Subject(stats, definition, notServed, dead, NOW, false));
+    return Notice.of(
+        new Subject(stats, definition, notServed, dead, NOW, false, GiveBackReports.Summary.NONE));
   }
 
   @Test

@@ -68,6 +68,8 @@ public final class QueueList {
           Map.entry("held_back", "held back"),
           Map.entry("behind", "subscription behind"),
           Map.entry("schedule_blocked", "schedule is blocked"),
+          Map.entry("unreadable", "job is unreadable"),
+          Map.entry("steps_failing", "steps are failing"),
           Map.entry("join_blocked", "join is blocked"));
 
   private QueueList() {}

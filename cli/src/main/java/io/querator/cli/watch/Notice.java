@@ -102,6 +102,18 @@ record Notice(Severity severity, String title, String advice, String detail) {
               "A schedule of " + name + " is blocked",
               "Repair or cancel its last run.",
               EXPLAIN);
+      case "unreadable" ->
+          new Notice(
+              Severity.CRITICAL,
+              "No worker can read a job in " + name,
+              "Deploy code that can read the job, or cancel it.",
+              EXPLAIN);
+      case "steps_failing" ->
+          new Notice(
+              Severity.WARNING,
+              "Steps are failing in " + name,
+              "Fix the cause before the steps run out of attempts.",
+              EXPLAIN);
       case "join_blocked" ->
           new Notice(
               Severity.WARNING,

@@ -521,7 +521,7 @@ record Contract(
             "{'sort':'size'}")
         .refuses(
             "filter is invalid; after '~' must come one of 'notice', 'dead', 'not_served',"
-                + " 'stalled', 'paused', 'no_consumer', 'endpoint_resting', 'stuck', 'failing', 'growing', 'schedule_blocked', 'join_blocked', 'retrying', 'late', 'held_back', 'behind'",
+                + " 'stalled', 'paused', 'no_consumer', 'endpoint_resting', 'stuck', 'failing', 'growing', 'schedule_blocked', 'unreadable', 'steps_failing', 'join_blocked', 'retrying', 'late', 'held_back', 'behind'",
             "{'filter':'mail ~slow'}")
         .build();
   }
