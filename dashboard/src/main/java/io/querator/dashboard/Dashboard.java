@@ -70,6 +70,7 @@ public final class Dashboard {
     "signal.js",
     "signin.js",
     "states.js",
+    "steperrors.js",
     "steps.js",
     "subscriptions.js",
     "theme.js",

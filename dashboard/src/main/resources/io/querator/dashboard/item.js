@@ -31,12 +31,12 @@ const ADVICE = {
   part_missing: 'Stop waiting to continue without those parts, or cancel the job.',
 };
 
-/** @param {Job} job */
-function explanation(job) {
+/** @param {Job} job @param {boolean} hides */
+function explanation(job, hides) {
   const { state, item, lacksProgress, reasons: [first, ...others] } = job;
   const isLetter = state === 'dead_letter';
-  const reasons = isLetter ? [] : others.filter(reason => !SHOWN_BELOW.has(reason.code));
-  return html`<section class=${reasons.some(reason => reason.code.startsWith('part_')) ? 'why blocked' : 'why'} aria-labelledby="why">
+  const reasons = others.filter(({ code }) => (isLetter ? code.startsWith('step_') : !SHOWN_BELOW.has(code)) && !(hides && code === 'step_response'));
+  return html`<section class=${reasons.some(({ code }) => code.startsWith('part_') || code === 'unreadable') ? 'why blocked' : 'why'} aria-labelledby="why">
     <h2 id="why">${isLetter ? 'It stays here until you redrive or delete it. Fix the cause first.' : visible(first.text)}</h2>
     ${state.startsWith('dead') && item.error ? html`<p><bdi class="cause brief">${firstLine(item.error)}</bdi></p>` : nothing}
     ${state === 'sleeping' && wouldWaitAgain(job) ? html`<p>The handler has stored the end of this pause, so the job cannot continue earlier. You can cancel it.</p>` : nothing}
@@ -165,10 +165,10 @@ export function item({ path, query }, shell) {
   const present = job => html`
     <div class="head">${heading(job)}${actions(job)}</div>
     ${job.problems.map(problem => html`<p class="refused" role="alert">${problem}</p>`)}
-    ${explanation(job)}
+    ${explanation(job, !as)}
     ${steps(job, { hides: !as, shown, showEarlier, loadMore })}
     ${tree.view(job, !as)}
-    <div class="two">${timeline(job)}<div>${payload(job, as, choose)}${facts(job, !as)}</div></div>`;
+    <div class="two">${timeline(job, !as)}<div>${payload(job, as, choose)}${facts(job, !as)}</div></div>`;
 
   return {
     load: signal => (id ? load(signal) : resolve(signal)),

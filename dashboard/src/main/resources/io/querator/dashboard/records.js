@@ -2,7 +2,7 @@
 // Tells a job's steps from the other checkpoints that the SDKs store.
 
 /** @typedef {import('./types.js').Checkpoint} Checkpoint */
-/** @typedef {Checkpoint & {type: string}} JobRecord `type` is step, signal, loop, pause, woken, failed or attempts */
+/** @typedef {Checkpoint & {type: string, failure?: import('./steperrors.js').Failure}} JobRecord `type` is step, signal, loop, pause, woken, failed or attempts */
 
 const ROUND = 'querator:round:';
 const TYPED = /^querator:(loop|woken|attempts|failed(?=:\d+:)|taken|parts):(.*)/s;
@@ -33,15 +33,27 @@ function typed(checkpoint) {
   return { ...checkpoint, type, name: type === 'failed' ? rest.replace(/^\d+:/, '') : rest };
 }
 
-/** Whether the record only serves replays, or is an error that was withdrawn. @param {JobRecord} record */
+/** Whether the record only serves replays or `explain`, or is an error that was withdrawn. @param {JobRecord} record */
 const isInternal = ({ type, name, value = '' }) =>
   type === 'step'
-    ? (name.startsWith('deadline:') && isTime(value)) || (name.startsWith('first:') && (value === 'null' || (value.startsWith('"') && name.includes(parsed(value)))))
+    ? name === 'querator:unreadable' ||
+      (name.startsWith('deadline:') && isTime(value)) ||
+      (name.startsWith('first:') && (value === 'null' || (value.startsWith('"') && name.includes(parsed(value)))))
     : type === 'taken' || type === 'parts' || (type === 'failed' && value === 'null');
+
+/** Adds the `failure` of each error. The record behind a rejection is merged into its step. @param {JobRecord[]} all @returns {JobRecord[]} */
+function withFailures(all) {
+  const key = (/** @type {JobRecord} */ one) => `${one.loop}/${one.name}`;
+  const errors = new Map(all.filter(one => one.type === 'attempts').map(one => [key(one), parsed(one.value)]));
+  const merged = new Set(all.filter(one => one.type === 'step' && one.rejected && errors.get(key(one))?.rejection === (one.value ?? '')).map(key));
+  return all
+    .filter(one => one.type !== 'attempts' || !merged.has(key(one)))
+    .map(one => (one.type === 'attempts' || (one.type === 'step' && merged.has(key(one))) ? { ...one, failure: errors.get(key(one))?.failure } : one));
+}
 
 /** A pause is stored like a step whose value is a time, so only its outcome or the job's wait identifies it. @param {import('./job.js').Job} job */
 export function recordsOf({ checkpoints, item }) {
-  const all = checkpoints.map(typed).filter(one => !isInternal(one));
+  const all = withFailures(checkpoints.map(typed).filter(one => !isInternal(one)));
   const woken = new Set(all.filter(one => one.type === 'woken').map(one => `${one.loop}/${one.name}`));
   /** @param {JobRecord} record */
   const isPause = ({ type, loop, name, value = '' }) =>

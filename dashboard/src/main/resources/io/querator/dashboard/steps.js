@@ -1,10 +1,11 @@
 // @ts-check
 // A workflow's steps on a time axis: its checkpoints, signals, splits, deaths and redrives.
 import { html, nothing, svg } from './lit-html.js';
-import { bytes, clock, count, moment, number, span, visible } from './format.js';
+import { bytes, clock, count, firstLine, moment, number, span, visible } from './format.js';
 import { time } from './parts.js';
 import { parsed, recordsOf } from './records.js';
 import { stateStyle, stateTitle } from './states.js';
+import { failedStep, response, statusAndCode, stepErrors } from './steperrors.js';
 import { deathText, millis, pastEvents, producedAt } from './timeline.js';
 
 /** @typedef {import('./job.js').Job} Job */
@@ -28,9 +29,9 @@ const took = length => (length >= 1000 && length < 20_000 ? `${(length / 1000).t
 
 /** @param {string} value */
 const valueView = value =>
-  value.length <= VALUE_SHOWN
+  value.length <= VALUE_SHOWN && !value.includes('\n')
     ? html`<bdi class="mono">${visible(value)}</bdi>`
-    : html`<details><summary class="mono"><bdi>${visible(value.slice(0, VALUE_SHOWN / 2).toWellFormed())}</bdi>…</summary><pre class="load">${visible(value)}</pre></details>`;
+    : html`<details><summary class="mono"><bdi>${firstLine(value.slice(0, VALUE_SHOWN / 2).toWellFormed())}</bdi>…</summary><pre class="load">${visible(value)}</pre></details>`;
 
 /** Any worker can write these records, so their fields may have any type. @param {unknown} field */
 const isText = field => typeof field === 'string';
@@ -39,11 +40,12 @@ const isText = field => typeof field === 'string';
 const tagged = (style, label, detail) => html`<span class="tag ${style}">${label}</span> ${detail}`;
 
 /** @param {JobRecord} record @param {boolean} hides @returns {[label: string, style: string, outcome: Content]} */
-function describe({ type, value = '', omitted_bytes, rejected, timed_out, round = 0, finished }, hides) {
+function describe({ type, value = '', omitted_bytes, rejected, timed_out, round = 0, finished, failure }, hides) {
   const shown = (text = value) => (hides ? 'hidden' : omitted_bytes ? html`${bytes(omitted_bytes)} <span class="soft">(see querator checkpoints)</span>` : valueView(text));
   const error = type === 'failed' || type === 'attempts' ? parsed(value) : undefined;
+  const withFailure = (text = value) => (failure ? html`${statusAndCode(failure)}<div>${shown(text)}</div>${response(failure, hides)}` : shown(text));
   if (rejected) {
-    return [type === 'loop' ? 'Loop' : '', 'dead', tagged('dead', 'rejected', shown())];
+    return [type === 'loop' ? 'Loop' : '', 'dead', tagged('dead', 'rejected', withFailure())];
   }
   switch (type) {
     case 'signal':
@@ -57,7 +59,7 @@ function describe({ type, value = '', omitted_bytes, rejected, timed_out, round 
     case 'failed':
       return ['', 'dead', tagged('warn', 'caught error', shown([error?.type, error?.message].filter(isText).join(': ') || value))];
     case 'attempts':
-      return ['', 'dead', tagged('warn', count(Number.isInteger(error?.count) ? error.count : 0, 'failed attempt'), shown(isText(error?.error) ? error.error : value))];
+      return ['', 'dead', tagged('warn', Number.isInteger(error?.count) && error.count > 0 ? count(error.count, 'failed attempt') : 'failed', withFailure(isText(error?.error) ? error.error : value))];
     default:
       return ['', 'waiting', shown()];
   }
@@ -70,17 +72,26 @@ function ofRecord(record, hides) {
   return { name, style, outcome, to: millis(record.at) };
 }
 
-/** @param {Job} job @param {number} [step] */
-const stepName = ({ item }, step = 0) => (item.parts || step > 0 ? `Step ${step}` : 'Handler');
+/** Names the step at which a job has died. @param {Job} job @param {import('./types.js').ItemEvent} death */
+function placeOfDeath(job, { at, step = 0, reason }) {
+  const { failures = [], parts } = job.item;
+  const last = failures.findLastIndex(failure => millis(failure.at) <= millis(at));
+  const failed = reason === 'attempts' || reason === 'rejected' ? failedStep(stepErrors(recordsOf(job)), failures, last) : undefined;
+  if (failed) {
+    return html`<b><bdi>${visible(failed.name)}</bdi></b>`;
+  }
+  return parts || step > 0 ? `Step ${step}` : 'Handler';
+}
 
 /** @param {Job} job @param {import('./types.js').ItemEvent} event @returns {Step} */
-function ofEvent(job, { kind, at, step = 0, parts = 0, reason }) {
+function ofEvent(job, event) {
+  const { kind, at, step = 0, parts = 0, reason } = event;
   const to = millis(at);
   if (kind === 'split') {
     return { name: `Step ${step - 1}`, style: 'waiting', outcome: `Split into ${count(parts, 'part')}`, to };
   }
   return kind === 'died'
-    ? { name: stepName(job, step), style: 'dead', outcome: `Died: ${deathText(reason)}`, to }
+    ? { name: placeOfDeath(job, event), style: 'dead', outcome: `Died: ${deathText(reason)}`, to }
     : { name: 'Dead-lettered', style: 'dead thin', outcome: kind === 'resumed' ? 'Resumed' : 'Restarted', to };
 }
 

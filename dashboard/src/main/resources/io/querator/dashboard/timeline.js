@@ -2,13 +2,15 @@
 // What happened to an item, as far as it is known, and what comes next.
 import { html, nothing } from './lit-html.js';
 import { clock, count, moment, relative, visible } from './format.js';
+import { recordsOf } from './records.js';
 import { link } from './router.js';
 import { stateStyle, stateTitle } from './states.js';
+import { failedStep, foldedError, response, statusAndCode, stepErrors } from './steperrors.js';
 
 /** @typedef {import('./types.js').StorageItem} StorageItem */
 /** @typedef {import('./job.js').Job} Job */
 /** @typedef {import('./parts.js').Content} Content */
-/** @typedef {{at: number, state: string, what: Content, error?: string}} Event `at` is 0 if the event does not apply */
+/** @typedef {{at: number, state: string, what: Content, error?: string, failure?: import('./steperrors.js').Failure}} Event `at` is 0 if the event does not apply */
 
 const LETTERS = '0123456789ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz';
 const EPOCH = 1_400_000_000n;
@@ -70,10 +72,40 @@ function recorded({ kind = '', at, parts = 0, step, reason }) {
   return { at: millis(at), state, what };
 }
 
+/** Whether the item's error is that of its last failed attempt, which has only the start of a long error. @param {StorageItem} item */
+function endsWithItsError({ error = '', failures }) {
+  const start = failures?.at(-1)?.error;
+  return Boolean(start && error.startsWith(start));
+}
+
+/** Consecutive attempts that have failed in the same way are one event. @param {Job} job @returns {Event[]} */
+function failedAttempts(job) {
+  const { item } = job;
+  const { failures = [] } = item;
+  const errors = stepErrors(recordsOf(job));
+  /** @type {{first: number, last: number, at?: string, error?: string, step: ReturnType<typeof failedStep>}[]} */
+  const runs = [];
+  failures.forEach(({ attempt = 0, at, error }, i) => {
+    const step = failedStep(errors, failures, i);
+    const run = runs.at(-1);
+    if (run?.last === attempt - 1 && run.error === error && run.step?.name === step?.name) {
+      Object.assign(run, { last: attempt, at, step });
+    } else {
+      runs.push({ first: attempt, last: attempt, at, error, step });
+    }
+  });
+  return runs.map(({ first, last, at, error, step }, i) => ({
+    at: millis(at),
+    state: 'dead',
+    what: html`<b>${first === last ? `Attempt ${last}` : `Attempts ${first} to ${last}`} failed</b>${step ? html` in the step <b><bdi>${visible(step.name)}</bdi></b>` : nothing}${statusAndCode(step?.failure)}`,
+    error: i === runs.length - 1 && endsWithItsError(item) ? item.error : error,
+    failure: step?.failure,
+  }));
+}
+
 /** The item's end, its death or its last failure, unless it is simply on its way. @param {Job} job @returns {Event[]} */
 function latest({ item, state }) {
-  // An entry of `failures` has only the start of a long error.
-  const error = item.error === item.failures?.at(-1)?.error ? '' : item.error;
+  const error = endsWithItsError(item) ? '' : item.error;
   if (state === 'completed' || state === 'cancelled') {
     return [{ at: millis(item.ended_at), state: 'waiting', what: html`<b>${stateTitle(state)}</b>${state === 'cancelled' && item.error !== state ? html`: <bdi>${visible(item.error)}</bdi>` : nothing}` }];
   }
@@ -96,31 +128,27 @@ function latest({ item, state }) {
 /** Only times from one clock are compared, so that a wrong clock cannot change the order. @param {Job} job @returns {Event[]} the latest first */
 function events(job) {
   const { item, state } = job;
-  const { failures = [] } = item;
   const stored = pastEvents(item);
   const sorted = (/** @type {Event[]} */ some) => some.sort((a, b) => b.at - a.at);
   const repeatsDeath = stored.at(-1)?.kind === 'died' && (item.ended_at ? state === 'dead' : item.dead_from);
   return [
     ...(item.ended_at ? [] : [...sorted(upcoming(job)), { at: Date.now(), state: stateStyle(state), what: html`<b>${stateTitle(state)}</b>` }]),
     ...latest(job),
-    ...sorted([
-      ...(repeatsDeath ? stored.slice(0, -1) : stored).map(recorded),
-      ...failures.map(({ at, attempt, error }) => ({ at: millis(at), state: 'dead', what: html`<b>Attempt ${attempt} failed</b>`, error })),
-    ]),
+    ...sorted([...(repeatsDeath ? stored.slice(0, -1) : stored).map(recorded), ...failedAttempts(job)]),
     { at: producedAt(item), state: 'waiting', what: html`<b>Produced</b>${item.reference ? html` for <bdi>${item.reference}</bdi>` : nothing}` },
   ].filter(({ at }) => at);
 }
 
-/** @param {Event} event */
-function entry({ at, state, what, error }) {
+/** @param {Event} event @param {boolean} hides */
+function entry({ at, state, what, error, failure }, hides) {
   const date = new Date(at);
   return html`<li class=${state}>
     <time datetime=${date.toISOString()} title=${clock(date)}>${Math.abs(at - Date.now()) < 500 ? 'now' : relative(date)}</time>
-    <div>${what}${error ? html`<pre class="error">${visible(error)}</pre>` : nothing}</div></li>`;
+    <div>${what}${error ? foldedError(error) : nothing}${response(failure, hides)}</div></li>`;
 }
 
-/** @param {Job} job */
-export const timeline = job => html`<section class="part" aria-labelledby="line">
+/** @param {Job} job @param {boolean} hides */
+export const timeline = (job, hides) => html`<section class="part" aria-labelledby="line">
   <header><h2 id="line">What happened</h2>${job.item.releases ? html`<span class="soft">released ${count(job.item.releases, 'time')}, which does not count</span>` : nothing}</header>
-  <ol class="line">${events(job).map(entry)}</ol>
+  <ol class="line">${events(job).map(event => entry(event, hides))}</ol>
 </section>`;

@@ -4,10 +4,8 @@ import static io.querator.node.contract.ChainCalls.to;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.microsoft.playwright.Page;
-import io.querator.client.Call;
 import io.querator.client.ClientSettings;
 import io.querator.client.QueratorClient;
-import io.querator.client.message.APIKeyCreateRequest;
 import io.querator.client.message.QueueExtendRequest;
 import io.querator.client.message.QueueRetryRequest;
 import io.querator.node.contract.ChainCalls.Leased;
@@ -417,15 +415,5 @@ class DashboardJobsIT extends DashboardWorkflows {
       user.awaitText("may not cancel parts in these queues: " + parts);
       assertThat(user.takeProblems()).allMatch(problem -> problem.contains("401"));
     }
-  }
-
-  private static String key(TestServer node, String queues, String... permissions) {
-    return node.api()
-        .ok(
-            Call.APIKEYS_CREATE,
-            APIKeyCreateRequest.newBuilder()
-                .addQueues(queues)
-                .addAllPermissions(List.of(permissions)))
-        .getKey();
   }
 }

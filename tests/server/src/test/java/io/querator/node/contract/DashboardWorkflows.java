@@ -5,9 +5,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.microsoft.playwright.Locator;
 import com.microsoft.playwright.Page;
+import io.querator.client.Call;
 import io.querator.client.QueratorClient;
+import io.querator.client.message.APIKeyCreateRequest;
 import io.querator.client.message.QueueCompleteRequest;
 import io.querator.client.message.QueueProduceItem;
+import java.util.List;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.AutoClose;
@@ -100,5 +103,15 @@ abstract class DashboardWorkflows {
     page.locator(".flow dt:text-is('" + state + "') + dd")
         .getByText(count, new Locator.GetByTextOptions().setExact(true))
         .waitFor();
+  }
+
+  static String key(TestServer node, String queues, String... permissions) {
+    return node.api()
+        .ok(
+            Call.APIKEYS_CREATE,
+            APIKeyCreateRequest.newBuilder()
+                .addQueues(queues)
+                .addAllPermissions(List.of(permissions)))
+        .getKey();
   }
 }
