@@ -10,6 +10,8 @@ import io.querator.client.message.QueueProduceItem;
 import io.querator.client.message.QueueProduceRequest;
 import io.querator.client.message.StorageItem;
 import io.querator.client.message.StorageItemsListRequest;
+import io.querator.node.contract.SharedServer;
+import io.querator.node.contract.TestServer;
 import io.querator.storage.InstalledPrograms;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -25,6 +27,7 @@ import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.api.parallel.Execution;
 import org.junit.jupiter.api.parallel.ExecutionMode;
@@ -33,6 +36,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 
 /// Runs the workers of the manual, which people copy, against a node.
 @Tag("long")
+@ExtendWith(SharedServer.class)
 final class WorkersIT {
   private static final Path MANUAL = Path.of("../../docs/guides/workers.md");
   private static final int LINES_MAX = 39;
@@ -99,7 +103,7 @@ final class WorkersIT {
   }
 
   @TempDir private static Path directory;
-  private static NodeProcess node;
+  private static TestServer node;
   private static QueratorClient client;
 
   private final List<Process> workers = new ArrayList<>();
@@ -108,16 +112,14 @@ final class WorkersIT {
   private String queue = "";
 
   @BeforeAll
-  static void startNode() throws IOException {
-    node = NodeProcess.start(NodeProcess.directoryWithDatabase()).awaitReady();
+  static void connect(TestServer shared) {
+    node = shared;
     client = QueratorClient.to(node.uri());
   }
 
   @AfterAll
-  static void stopNode() throws IOException, InterruptedException {
+  static void disconnect() {
     client.close();
-    node.signal("TERM").awaitEnd();
-    node.close();
   }
 
   @AfterEach

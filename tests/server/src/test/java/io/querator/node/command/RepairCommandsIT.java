@@ -4,23 +4,28 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import io.querator.node.command.User.Ended;
+import io.querator.node.contract.SharedServer;
 import io.querator.node.contract.TestServer;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
-import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
 
 /// Somebody who has only the command line finds out why workflows are stuck, and repairs them.
+@ExtendWith(SharedServer.class)
 final class RepairCommandsIT {
   private static final String SPLIT = "-n 1 --require-success --split";
 
   @TempDir private static Path home;
-  @AutoClose private static final TestServer server = TestServer.start();
 
-  private final User user = User.of(server.uri(), home);
+  private final User user;
+
+  RepairCommandsIT(TestServer server) {
+    user = User.of(server.uri(), home);
+  }
 
   private String produce(String queue) {
     return user.ok("produce --ids", queue, "film").out().strip();
