@@ -6,10 +6,12 @@ import java.io.IOException;
 import java.nio.file.Path;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /// Installs the chart into Kubernetes' own API server, which checks every manifest. No pod runs.
+@Tag("long")
 final class ApiServerIT {
   private static final String INSTALL = "helm upgrade --install querator" + Release.CHART;
 

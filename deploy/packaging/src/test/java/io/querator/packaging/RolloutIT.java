@@ -11,10 +11,12 @@ import java.util.List;
 import java.util.regex.Pattern;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /// Upgrades releases under the real StatefulSet controller, and checks which pods it stops.
+@Tag("long")
 final class RolloutIT {
   @TempDir private static Path directory;
   @AutoClose private static Shell shell;

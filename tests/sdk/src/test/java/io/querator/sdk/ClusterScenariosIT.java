@@ -28,6 +28,7 @@ import org.junit.jupiter.api.parallel.ExecutionMode;
 @Order(4)
 @ExtendWith(Nodes.Shared.class)
 @Execution(ExecutionMode.SAME_THREAD)
+@Tag("long")
 final class ClusterScenariosIT {
   private static final String KILLS = "querator.sdk.kills";
   private static final Duration BETWEEN_KILLS = Duration.ofSeconds(20);
@@ -70,7 +71,6 @@ final class ClusterScenariosIT {
 
   /// With every fifth node the workers are killed, too. Some jobs take longer than their lease.
   @TestFactory
-  @Tag("long")
   Stream<DynamicTest> losesNothingWhileNodesAreKilled() throws Exception {
     begin(Duration.ofSeconds(25));
     Instant began = Instant.now();

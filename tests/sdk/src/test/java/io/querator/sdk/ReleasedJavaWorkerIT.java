@@ -11,12 +11,14 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Order;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 
 /// Workers with the released Java client and with today's client share a queue during a deploy.
 @Order(2)
 @ExtendWith(Nodes.Shared.class)
+@Tag("long")
 final class ReleasedJavaWorkerIT {
   private static final String[] SAGA = {
     "once:a",

@@ -54,6 +54,7 @@ final class SqsClientsIT {
   }
 
   @Test
+  @Tag("long")
   @ResourceLock("resize")
   void boto3WithTheQueryProtocol() throws Exception {
     checkBoto3("query", OLD_BOTO3);
@@ -74,6 +75,7 @@ final class SqsClientsIT {
   }
 
   @Test
+  @Tag("long")
   @ResourceLock("celery")
   void celery() throws Exception {
     checkCelery(guide("celery"), Recipe.of("Celery").setup());
@@ -101,6 +103,7 @@ final class SqsClientsIT {
   }
 
   @Test
+  @Tag("long")
   void sqsConsumer() throws Exception {
     SqsGuide guide = guide("sqs-consumer");
     Recipe recipe = Recipe.of("sqs-consumer");
