@@ -1,6 +1,5 @@
 package io.querator.queue;
 
-import io.querator.storage.BackupProblem;
 import io.querator.storage.Claim;
 import io.querator.storage.Counting;
 import io.querator.storage.Epoch;
@@ -9,6 +8,7 @@ import io.querator.storage.OpenResult;
 import io.querator.storage.OpenResult.Opened;
 import io.querator.storage.PartitionKey;
 import io.querator.storage.PartitionStore;
+import io.querator.storage.SetupRisk;
 import io.querator.storage.Snapshot;
 import io.querator.storage.item.CountedRows;
 import io.querator.storage.item.PositionRange;
@@ -91,8 +91,8 @@ public abstract class ForwardingStore implements PartitionStore {
   }
 
   @Override
-  public Optional<BackupProblem> backupProblem() {
-    return store.backupProblem();
+  public List<SetupRisk> setupRisks() {
+    return store.setupRisks();
   }
 
   @Override

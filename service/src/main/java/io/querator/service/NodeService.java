@@ -167,7 +167,7 @@ public final class NodeService implements AutoCloseable {
     String node = setup.membership().node().value();
     clock = setup.clock();
     storages = new Storages(setup.storages());
-    findings.add(storages::backupFindings);
+    findings.add(storages::setupFindings);
     peers = setup.membership().peers();
     router = new PartitionRouter(peers, clock);
     ownerTasks = new OwnerTasks(thread, queues, clock);

@@ -42,12 +42,12 @@ public final class Storages {
     return problems;
   }
 
-  List<Finding> backupFindings() {
+  List<Finding> setupFindings() {
     return all().stream()
         .flatMap(one ->
-            one.problem(PartitionStore::backupProblem).stream()
-                .map(problem ->
-                    Finding.warning("backup_at_risk", problem.cause(), problem.remedy())
+            one.problem(store -> Optional.of(store.setupRisks())).orElse(List.of()).stream()
+                .map(risk ->
+                    Finding.warning(risk.kind(), risk.cause(), risk.remedy())
                         .inStorage(one.name())))
         .toList();
   }

@@ -202,9 +202,9 @@ public interface PartitionStore extends AutoCloseable {
     return Optional.empty();
   }
 
-  /// Returns what endangers the database's backups, as of the last check. Does not block.
-  default Optional<BackupProblem> backupProblem() {
-    return Optional.empty();
+  /// Returns the risky settings of the database, as of the last check. Does not block.
+  default List<SetupRisk> setupRisks() {
+    return List.of();
   }
 
   /// Those of `mine` that are no longer held under that epoch.

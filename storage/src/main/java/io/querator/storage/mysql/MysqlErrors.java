@@ -118,8 +118,8 @@ final class MysqlErrors implements SqlErrors {
   public String text(String what, SQLException error) {
     String hint =
         READ_ONLY.contains(error.getErrorCode())
-            ? "; the database is read-only: if it is a replica, let the url lead to the primary,"
-                + " else set read_only = OFF"
+            ? "; the database is read-only: wait for the end of a switchover, or let the url lead to"
+                + " the primary"
             : "";
     return "%s: %s (error %d, SQLSTATE %s)%s"
         .formatted(what, error.getMessage(), error.getErrorCode(), error.getSQLState(), hint);

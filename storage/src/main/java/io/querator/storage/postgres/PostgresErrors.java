@@ -126,8 +126,8 @@ final class PostgresErrors implements SqlErrors {
       case NO_SUCH_PREPARED_STATEMENT, DUPLICATE_PREPARED_STATEMENT ->
           "; behind a connection pooler, set prepared-statements to false";
       case READ_ONLY ->
-          "; the database is read-only: if it is a standby, let the url lead to the primary, else"
-              + " set default_transaction_read_only = off";
+          "; the database is read-only: wait for the end of a switchover, or let the url lead to"
+              + " the primary";
       default -> "";
     };
   }

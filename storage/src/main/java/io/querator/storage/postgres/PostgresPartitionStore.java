@@ -2,14 +2,15 @@ package io.querator.storage.postgres;
 
 import io.micrometer.core.instrument.MeterRegistry;
 import io.querator.storage.AccessLog;
-import io.querator.storage.BackupProblem;
 import io.querator.storage.Markers;
 import io.querator.storage.OpenResult.Opened;
+import io.querator.storage.SetupRisk;
 import io.querator.storage.Snapshot;
 import io.querator.storage.StorageException;
 import io.querator.storage.catalog.Catalogue;
 import io.querator.storage.postgres.check.BackupLocks;
 import io.querator.storage.postgres.check.Publications;
+import io.querator.storage.postgres.check.ReadOnlySetting;
 import io.querator.storage.sql.ConnectionPool;
 import io.querator.storage.sql.Hosts;
 import io.querator.storage.sql.ServerWatch;
@@ -24,6 +25,7 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -39,7 +41,7 @@ public final class PostgresPartitionStore extends SqlPartitionStore {
   private final Duration snapshotTimeout;
   private final ConnectionPool control;
   private final Publications publications;
-  private volatile @Nullable BackupLocks backupLocks;
+  private volatile List<SetupRisk> setupRisks = List.of();
 
   private PostgresPartitionStore(
       Tables tables, Connections connections, Publications publications, Duration commitTimeout) {
@@ -71,7 +73,7 @@ public final class PostgresPartitionStore extends SqlPartitionStore {
             connections(prepared, meters),
             publications,
             prepared.commitTimeout());
-    store.countTables();
+    store.checkSetup();
     store.warmUp(prepared.name());
     return store;
   }
@@ -152,27 +154,33 @@ public final class PostgresPartitionStore extends SqlPartitionStore {
   public Instant databaseTime() {
     if (publications.isDue()) {
       control.repeatable("read the publications", publications::refresh);
-      countTables();
+      checkSetup();
     }
     return super.databaseTime();
   }
 
-  /// A failure keeps the previous count, because a warning must not stop a start or a heartbeat.
-  private void countTables() {
+  /// A failure keeps the previous result, because a warning must not stop a start or a heartbeat.
+  private void checkSetup() {
     try {
-      backupLocks =
-          control.repeatable(
-              "count the tables", connection -> BackupLocks.read(connection, tables.schema()));
+      setupRisks = control.repeatable("check the settings", this::readSetupRisks);
     } catch (StorageException e) {
       log.atWarn()
           .addKeyValue("reason", e.getMessage())
-          .log("cannot check whether a backup has enough locks; trying again in a minute");
+          .log("cannot check the settings of the database; trying again in a minute");
     }
   }
 
+  private List<SetupRisk> readSetupRisks(Connection connection) throws SQLException {
+    return Stream.of(
+            BackupLocks.read(connection, tables.schema()).problem(),
+            ReadOnlySetting.override(connection))
+        .flatMap(Optional::stream)
+        .toList();
+  }
+
   @Override
-  public Optional<BackupProblem> backupProblem() {
-    return Optional.ofNullable(backupLocks).flatMap(BackupLocks::problem);
+  public List<SetupRisk> setupRisks() {
+    return setupRisks;
   }
 
   @Override

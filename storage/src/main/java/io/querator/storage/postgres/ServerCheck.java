@@ -1,6 +1,7 @@
 package io.querator.storage.postgres;
 
 import io.querator.storage.StorageException;
+import io.querator.storage.postgres.check.ReadOnlySetting;
 import io.querator.storage.sql.Query;
 import java.sql.Connection;
 import java.sql.SQLException;
@@ -28,7 +29,6 @@ final class ServerCheck {
           "full_page_writes",
           "synchronous_commit",
           "default_transaction_isolation",
-          "default_transaction_read_only",
           "max_connections",
           NEON_TENANT);
 
@@ -39,7 +39,8 @@ final class ServerCheck {
   }
 
   /// @throws StorageException.Corrupt if an operator must fix something
-  /// @throws StorageException.Unavailable if the server is a standby, which may become the primary
+  /// @throws StorageException.Unavailable if the server is a standby or read-only, as in a
+  ///   switchover
   void check(Connection connection) throws SQLException {
     PgpoolCheck.problem(connection).ifPresent(this::refuse);
     Map<String, String> server = settings(connection, SETTINGS);
@@ -63,9 +64,6 @@ final class ServerCheck {
         "synchronous_commit is off, so a crash loses acknowledged items; run ALTER ROLE CURRENT_USER SET"
             + " synchronous_commit = on");
     require(
-        value(server, "default_transaction_read_only").equals("off"),
-        "default_transaction_read_only is on; run ALTER ROLE CURRENT_USER SET default_transaction_read_only = off");
-    require(
         value(server, "default_transaction_isolation").equals("read committed"),
         "default_transaction_isolation is not 'read committed'; run ALTER ROLE CURRENT_USER SET"
             + " default_transaction_isolation = 'read committed'");
@@ -73,6 +71,7 @@ final class ServerCheck {
       throw new StorageException.Unavailable(
           "the server is a standby in recovery; the url must lead to the primary", null);
     }
+    ReadOnlySetting.requireWritable(connection, settings.name());
     if (!fsync) {
       log.atWarn()
           .addKeyValue("storage", settings.name())

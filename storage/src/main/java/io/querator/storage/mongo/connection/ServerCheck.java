@@ -68,7 +68,8 @@ public final class ServerCheck {
               + " is sharded on "
               + key.toJson()
               + ": an _id may occur twice, or a turn may be kept by one shard and lost by another. Move it to"
-              + " one shard with sh.unshardCollection() (MongoDB 8.0), or drop it and make the queue again");
+              + " one shard with sh.unshardCollection() (MongoDB 8.0), or let workers empty the queue before you"
+              + " drop the collection and create the queue again");
     }
   }
 

@@ -1,6 +1,6 @@
 package io.querator.storage.postgres.check;
 
-import io.querator.storage.BackupProblem;
+import io.querator.storage.SetupRisk;
 import io.querator.storage.sql.Query;
 import java.sql.Connection;
 import java.sql.SQLException;
@@ -31,7 +31,7 @@ public record BackupLocks(long tables, long sessions, long locksPerSession) {
         .single(connection, row -> new BackupLocks(row.getLong(1), row.getLong(2), row.getLong(3)));
   }
 
-  public Optional<BackupProblem> problem() {
+  public Optional<SetupRisk> problem() {
     long available = sessions * locksPerSession;
     long needed = tables * RESTORE_LOCKS_PER_TABLE;
     if (needed <= available) {
@@ -39,7 +39,8 @@ public record BackupLocks(long tables, long sessions, long locksPerSession) {
     }
     String affected = tables > available ? "pg_dump and a restore" : "restoring a dump";
     return Optional.of(
-        new BackupProblem(
+        new SetupRisk(
+            "backup_at_risk",
             "The schema has %d tables, and PostgreSQL reserves only %d locks, so %s can fail with 'out of shared memory'."
                 .formatted(tables, available, affected),
             "Raise max_locks_per_transaction from %d to at least %d, and restart PostgreSQL. Change any standby servers first."

@@ -38,6 +38,18 @@ final class ManagedDatabaseIT {
   }
 
   @Test
+  void reportsAnOverrideOfReadOnly() throws SQLException {
+    Database database = TestPostgres.database();
+    String name = database.jdbcUrl().replaceFirst(".*/", "");
+    execute(database, "ALTER DATABASE " + name + " SET default_transaction_read_only = off");
+
+    try (TestServer server = TestServer.on(database)) {
+      assertThat(server.api().get("/cluster").text())
+          .contains("read_only_overridden", "RESET default_transaction_read_only");
+    }
+  }
+
+  @Test
   void healthWarnsWhileADeletedQueueCannotBeDropped() throws Exception {
     try (TestServer server = TestServer.start()) {
       TestQueue queue = server.queue();

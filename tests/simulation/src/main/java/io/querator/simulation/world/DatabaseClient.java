@@ -48,7 +48,7 @@ final class DatabaseClient {
           "takeCommitError",
           "cleanupProblem",
           "newPartitionWarning",
-          "backupProblem",
+          "setupRisks",
           "close");
 
   private final Database local = DatabaseServer.emptyData();

@@ -18,6 +18,7 @@ import io.querator.storage.Counting;
 import io.querator.storage.Epoch;
 import io.querator.storage.OpenResult.Opened;
 import io.querator.storage.PartitionKey;
+import io.querator.storage.SetupRisk;
 import io.querator.storage.StorageException;
 import io.querator.storage.TestPostgres;
 import io.querator.storage.item.ItemContent;
@@ -40,6 +41,8 @@ import java.util.concurrent.CompletableFuture;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /// How the store deals with the database that it is given.
 final class PostgresSetupIT {
@@ -223,7 +226,41 @@ final class PostgresSetupIT {
 
     assertThatThrownBy(() -> open(as(role, true)))
         .isInstanceOf(StorageException.Corrupt.class)
-        .hasMessageContaining("default_transaction_read_only");
+        .hasMessageContaining("default_transaction_read_only")
+        .hasMessageNotContaining("ALTER");
+  }
+
+  @Test
+  void waitsForAReadOnlyDatabase() throws SQLException {
+    String role = role();
+    execute(
+        "ALTER DATABASE %s SET default_transaction_read_only = on"
+            .formatted(execute("SELECT current_database()")));
+
+    assertThatThrownBy(() -> open(as(role, true)))
+        .isInstanceOf(StorageException.Unavailable.class)
+        .hasMessageContaining("switchover")
+        .hasMessageNotContaining("ALTER");
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"ROLE %1$s", "ROLE %1$s IN DATABASE %2$s", "DATABASE %2$s"})
+  void saysHowToRemoveAnOverrideOfReadOnly(String scope) throws SQLException {
+    String role = role();
+    String alter = "ALTER " + scope.formatted(role, execute("SELECT current_database()"));
+    execute(alter + " SET work_mem = '8MB'");
+    execute(alter + " SET default_transaction_read_only = false");
+
+    try (PostgresPartitionStore store = open(as(role, true))) {
+      assertThat(store.setupRisks())
+          .extracting(SetupRisk::kind)
+          .containsExactly("read_only_overridden");
+      execute(store.setupRisks().getFirst().remedy().split("`", -1)[1]);
+    }
+
+    try (PostgresPartitionStore store = open(as(role, true))) {
+      assertThat(store.setupRisks()).isEmpty();
+    }
   }
 
   @Test
