@@ -185,13 +185,6 @@ public final class FlowControl {
     reindex(head, tenant);
   }
 
-  /// Like [#leased], but also spends rate-limit tokens, because the item goes to a worker.
-  void delivered(ItemHead head) {
-    throttle.spend(now);
-    tenants.of(head.subqueue()).throttle.spend(now);
-    leased(head);
-  }
-
   /// Refunds the rate-limit tokens of an item that never reached its worker. Must be called before
   /// [#ended].
   ///

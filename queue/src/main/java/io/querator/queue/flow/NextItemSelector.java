@@ -1,13 +1,16 @@
 package io.querator.queue.flow;
 
+import io.querator.queue.flow.limit.Throttle;
 import io.querator.queue.memory.PartitionMemory;
 import io.querator.queue.memory.PriorityBacklog;
 import io.querator.queue.turn.ItemMoves;
 import io.querator.storage.item.ItemHead;
 import io.querator.storage.item.StoredItem;
 import io.querator.storage.item.Subqueue;
+import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -30,6 +33,10 @@ public final class NextItemSelector {
   private final TurnRows rows;
   private final long overdueBefore;
   private final Set<Long> served = new LinkedHashSet<>();
+
+  /// How many tokens this turn has taken from each bucket.
+  private final Map<Throttle, Integer> spent = new LinkedHashMap<>();
+
   private int deadLettered;
   private int parkedJobsMet;
 
@@ -77,7 +84,9 @@ public final class NextItemSelector {
   public void take(StoredItem item) {
     ItemHead head = item.head();
     countTowardsOverdue(head.priority());
-    flow.delivered(head);
+    spend(flow.throttle);
+    spend(flow.tenants.of(head.subqueue()).throttle);
+    flow.leased(head);
     if (head.isKeyed()) {
       rows.assigned(head);
       served.add(head.subqueue());
@@ -91,6 +100,13 @@ public final class NextItemSelector {
     }
   }
 
+  private void spend(Throttle throttle) {
+    throttle.spend(moves.now());
+    if (throttle.limit().rate() > 0) {
+      spent.merge(throttle, 1, Integer::sum);
+    }
+  }
+
   /// Records that the item that [#peek] returned has ended without being leased.
   public void removed(ItemHead head) {
     if (head.isKeyed()) {
@@ -100,9 +116,10 @@ public final class NextItemSelector {
     }
   }
 
-  /// Evicts the subqueues that were served if others are waiting for cache space. Must be called
-  /// after the last [#take].
-  public void finish() {
+  /// Tells the rate limits when the leases begin, and evicts the subqueues that were served if
+  /// others are waiting for cache space. Must be called after the last [#take].
+  public void finish(long leasedAt) {
+    spent.forEach((throttle, count) -> throttle.deliveredAt(count, leasedAt));
     if (!flow.groups.isFull()) {
       served.forEach(flow.subqueues::evictIfCrowded);
     }

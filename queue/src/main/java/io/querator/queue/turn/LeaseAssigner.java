@@ -105,10 +105,10 @@ public final class LeaseAssigner {
     } finally {
       memory.leases.budget().release(budget - assigned);
     }
-    if (nextItems != null) {
-      nextItems.finish();
-    }
     long now = clock.getAsLong();
+    if (nextItems != null) {
+      nextItems.finish(now);
+    }
     assignments.forEach(assignment -> lease(assignment, now));
   }
 

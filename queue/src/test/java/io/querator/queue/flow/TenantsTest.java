@@ -136,6 +136,30 @@ class TenantsTest {
     assertThat(queue.workOff(10)).isEmpty();
   }
 
+  @ParameterizedTest
+  @CsvSource({"true, 1", "true, 2", "false, 1", "false, 2"})
+  void exceedsNoBurstAfterASlowRead(boolean ofTenant, int batch) {
+    FlowLimit limit = new FlowLimit(0, 3, 2, false);
+    FlowHarness queue =
+        new FlowHarness(
+            ofTenant ? limited("mail", limit) : new Flow(Duration.ZERO, limit, 0, List.of()));
+    queue.produce(20, "mail//#");
+    queue.loop.restart(); // The new owner must read the payloads.
+    queue.loop.advance(Duration.ofMinutes(1));
+    long startedAt = queue.loop.clock.micros();
+    queue.loop.duringRead = () -> queue.loop.clock.advance(Duration.ofMillis(600));
+
+    assertThat(queue.loop.lease(batch)).hasSize(batch);
+    queue.loop.duringRead = () -> {};
+
+    assertThat(queue.loop.clock.micros()).isGreaterThan(startedAt);
+    assertThat(queue.workOff(10)).hasSize(2 - batch);
+    queue.loop.advance(Duration.ofMillis(333));
+    assertThat(queue.workOff(10)).isEmpty();
+    queue.loop.advance(Duration.ofMillis(1));
+    assertThat(queue.workOff(10)).hasSize(1);
+  }
+
   @Test
   void returnsTheTokenOfWhatNobodyReceivedOnlyBeforeTheNextDelivery() {
     FlowHarness queue = new FlowHarness(limited("mail", new FlowLimit(0, 10, 1, false)));

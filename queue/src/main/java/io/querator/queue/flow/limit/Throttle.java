@@ -101,6 +101,16 @@ public final class Throttle {
     add(-1, now);
   }
 
+  /// Dates the last `count` deliveries, whose tokens were spent at the start of their turn, to the
+  /// start of their leases. Until then those tokens still took room in the bucket, so a slow turn
+  /// must not refill that room.
+  public void deliveredAt(int count, long leasedAt) {
+    if (limit.rate() > 0) {
+      double free = Math.max(0, limit.tokensMax() - count - tokens);
+      filledAt = Math.max(filledAt, leasedAt - (long) (free / limit.rate() * MICROS_PER_SECOND));
+    }
+  }
+
   /// Refunds the token of a delivery that never reached a worker. There is no refund if a later
   /// delivery was made, because the next delivery could then follow that one too soon.
   public void refund(long deliveredAt, long now) {
