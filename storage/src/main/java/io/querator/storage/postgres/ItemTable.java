@@ -42,7 +42,7 @@ final class ItemTable {
             encoding text NOT NULL,
             payload bytea NOT NULL,
             extra bytea
-          ) WITH (
+          ) USING heap WITH (
             fillfactor = 100,
             toast_tuple_target = 4080,
             autovacuum_vacuum_threshold = 10000,

@@ -53,7 +53,7 @@ final class PostgresSchema {
                 created_at timestamptz NOT NULL DEFAULT clock_timestamp(),
                 opened_at timestamptz,
                 dropped_at timestamptz
-              ) WITH (fillfactor = 50, autovacuum_vacuum_scale_factor = 0.02);
+              ) USING heap WITH (fillfactor = 50, autovacuum_vacuum_scale_factor = 0.02);
               COMMENT ON TABLE ${s}.fence IS
                 'One row a partition: items are in the table q_<name>, and are written under this epoch only';
 
@@ -68,7 +68,7 @@ final class PostgresSchema {
                 held bytea NOT NULL,
                 extra bytea,
                 PRIMARY KEY (partition, id)
-              ) WITH (autovacuum_vacuum_scale_factor = 0.05, autovacuum_vacuum_threshold = 5000);
+              ) USING heap WITH (autovacuum_vacuum_scale_factor = 0.05, autovacuum_vacuum_threshold = 5000);
               COMMENT ON TABLE ${s}.lease IS
                 'One row a lease call; held has each position and its attempts in a compact form';
 
@@ -80,7 +80,7 @@ final class PostgresSchema {
                 first bigint NOT NULL,
                 count integer NOT NULL,
                 PRIMARY KEY (partition, minute, hash)
-              ) WITH (autovacuum_vacuum_scale_factor = 0.05, autovacuum_vacuum_threshold = 5000);
+              ) USING heap WITH (autovacuum_vacuum_scale_factor = 0.05, autovacuum_vacuum_threshold = 5000);
               COMMENT ON TABLE ${s}.key IS
                 'Idempotency keys and source ids, by hash, and the minute since 1970 when each was seen';
 
@@ -89,7 +89,7 @@ final class PostgresSchema {
                 ready bigint NOT NULL,
                 not_ready bigint NOT NULL,
                 noted_at timestamptz NOT NULL DEFAULT clock_timestamp()
-              ) WITH (autovacuum_vacuum_scale_factor = 0.05, autovacuum_vacuum_threshold = 1000);
+              ) USING heap WITH (autovacuum_vacuum_scale_factor = 0.05, autovacuum_vacuum_threshold = 1000);
               CREATE INDEX low_water_partition ON ${s}.low_water (partition, ready, not_ready);
               COMMENT ON TABLE ${s}.low_water IS
                 'Appended marks: no live item lies below the highest one of its partition';
@@ -114,7 +114,7 @@ final class PostgresSchema {
                 previous_partitions integer NOT NULL,
                 repartitioned_at timestamptz NOT NULL,
                 extra bytea
-              );
+              ) USING heap;
               CREATE VIEW ${s}.queue_partition AS
                 SELECT q.name AS queue, p.*
                 FROM ${s}.queue q, unnest(q.partition_indexes, q.partition_names, q.partition_storages,
@@ -145,14 +145,14 @@ final class PostgresSchema {
                 id text NOT NULL,
                 record text,
                 changed_at timestamptz NOT NULL
-              );
+              ) USING heap;
               COMMENT ON TABLE ${s}.access IS
                 'Changes of users, roles and keys: the newest of a kind and id holds; without a record it is deleted';
 
               CREATE TABLE ${s}.access_use (
                 key_id text PRIMARY KEY,
                 used_at timestamptz NOT NULL
-              );
+              ) USING heap;
               COMMENT ON TABLE ${s}.access_use IS 'When each key was last used';
               """),
           new Step(
@@ -165,7 +165,7 @@ final class PostgresSchema {
                 key text COLLATE "C" NOT NULL,
                 value bytea NOT NULL,
                 PRIMARY KEY (partition, kind, key)
-              ) WITH (fillfactor = 70, autovacuum_vacuum_scale_factor = 0.05, autovacuum_vacuum_threshold = 1000);
+              ) USING heap WITH (fillfactor = 70, autovacuum_vacuum_scale_factor = 0.05, autovacuum_vacuum_threshold = 1000);
               COMMENT ON TABLE ${s}.state IS
                 'State records of partitions; the kind defines the format of key and value';
               """),
@@ -226,7 +226,7 @@ final class PostgresSchema {
           version integer PRIMARY KEY,
           oldest_reader integer NOT NULL,
           applied_at timestamptz NOT NULL DEFAULT clock_timestamp()
-        )
+        ) USING heap
         """);
   }
 

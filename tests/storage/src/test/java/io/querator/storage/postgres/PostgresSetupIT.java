@@ -419,4 +419,22 @@ final class PostgresSetupIT {
           .isNotNull();
     }
   }
+
+  @Test
+  void createsHeapTablesWhateverTheDefaultIs() throws SQLException {
+    String role = role();
+    execute("CREATE ACCESS METHOD other TYPE TABLE HANDLER heap_tableam_handler");
+    execute("ALTER ROLE " + role + " SET default_table_access_method = other");
+
+    try (PostgresPartitionStore store = open(as(role, true))) {
+      partition(store, 1);
+    }
+
+    String methods =
+        """
+        SELECT string_agg(DISTINCT amname, ',') FROM pg_class JOIN pg_am a ON a.oid = relam
+        WHERE relkind = 'r' AND relnamespace = 'querator'::regnamespace
+        """;
+    assertThat(execute(methods)).isEqualTo("heap");
+  }
 }
