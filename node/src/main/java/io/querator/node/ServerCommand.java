@@ -93,7 +93,13 @@ final class ServerCommand {
     SettingsLog.write(read, Main.shell().terminal());
     JavaFault.warn();
     StopSignals signals = StopSignals.install();
-    Node node = new Node(settings);
+    Node node;
+    try {
+      node = new Node(settings);
+    } catch (StartException e) {
+      tell(e, settings.log().format());
+      return ExitStatus.FAILED;
+    }
     List<Finding> findings = read.warnings().stream().map(ServerCommand::finding).toList();
     node.findings().add(() -> findings);
     CompletableFuture<Void> started = new CompletableFuture<>();

@@ -1,5 +1,6 @@
 package io.querator.cli.text;
 
+import io.querator.cli.yaml.FileText;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.URI;
@@ -45,7 +46,7 @@ public final class NodeKey {
       return Optional.empty();
     }
     try {
-      return Optional.of(Files.readString(file).strip());
+      return Optional.of(FileText.read(file).strip());
     } catch (IOException e) {
       throw new UncheckedIOException("cannot read " + file, e);
     }

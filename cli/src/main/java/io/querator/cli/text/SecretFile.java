@@ -1,11 +1,8 @@
 package io.querator.cli.text;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
-
+import io.querator.cli.yaml.FileText;
 import io.querator.client.push.WebhookSecret;
 import java.io.IOException;
-import java.io.InputStream;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.stream.Stream;
@@ -16,20 +13,20 @@ public final class SecretFile {
   public static final String DESCRIPTION =
       "a file with the signing secret (whsec_...); during a rotation, the new and the old one";
 
-  private static final int BYTES_MAX = 4096;
-
   private SecretFile() {}
 
   /// Returns the one or two secrets in a file, which are separated by white space.
   ///
   /// @throws UsageException if the file cannot be read or has other content
   public static List<WebhookSecret> read(Path file) {
-    try (InputStream in = Files.newInputStream(file)) {
-      String[] words = new String(in.readNBytes(BYTES_MAX), UTF_8).strip().split("\\s+", -1);
+    try {
+      String[] words = FileText.read(file).strip().split("\\s+", -1);
       if (words.length > 2) {
         throw new UsageException("--secret-file is invalid: it must hold one or two secrets");
       }
       return Stream.of(words).map(WebhookSecret::parse).toList();
+    } catch (FileText.NotTextException e) {
+      throw new UsageException("--secret-file is invalid: " + file + " " + e.getMessage());
     } catch (IOException e) {
       throw new UsageException("--secret-file is invalid: cannot read " + file);
     } catch (IllegalArgumentException e) {

@@ -1,6 +1,7 @@
 package io.querator.cli.yaml;
 
 import java.io.IOException;
+import java.io.InputStream;
 import java.nio.ByteBuffer;
 import java.nio.CharBuffer;
 import java.nio.charset.CharacterCodingException;
@@ -15,11 +16,22 @@ import java.nio.file.Path;
 public final class FileText {
   private static final char BYTE_ORDER_MARK = '\uFEFF';
 
+  private static final int BYTES_MAX = 1 << 20;
+
   private FileText() {}
 
+  /// Reads a file with keys, a password or another secret.
+  ///
   /// @throws NotTextException if it is in another encoding
   public static String read(Path file) throws IOException {
-    return decode(Files.readAllBytes(file));
+    try (InputStream in = Files.newInputStream(file)) {
+      byte[] bytes = in.readNBytes(BYTES_MAX + 1);
+      if (bytes.length > BYTES_MAX) {
+        throw new IOException("is larger than 1 MiB");
+      }
+      // Files that were joined for a rotation have a mark at the start of a later line.
+      return decode(bytes).replace("\n" + BYTE_ORDER_MARK, "\n");
+    }
   }
 
   static String decode(byte[] bytes) throws NotTextException {

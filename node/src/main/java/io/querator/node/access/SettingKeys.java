@@ -4,10 +4,10 @@ import static java.util.Objects.requireNonNull;
 import static java.util.stream.Collectors.toMap;
 
 import io.querator.access.KeyText;
+import io.querator.cli.yaml.FileText;
 import io.querator.node.config.AccessSettings;
 import io.querator.node.config.Secret;
 import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
@@ -67,7 +67,7 @@ public final class SettingKeys implements KeyRules {
   }
 
   private static Set<String> read(Path file) throws IOException {
-    return hashes(Files.readString(file));
+    return hashes(FileText.read(file));
   }
 
   private static Set<String> hashes(String keys) {

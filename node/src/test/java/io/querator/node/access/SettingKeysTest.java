@@ -19,6 +19,8 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import java.util.concurrent.atomic.AtomicReference;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 class SettingKeysTest {
   private static final Duration LONG_ENOUGH = Duration.ofSeconds(10);
@@ -108,5 +110,18 @@ class SettingKeysTest {
         }
       }
     }
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"UTF-8", "UTF-16LE", "UTF-16BE"})
+  void revokesAKeyWhenTheNewFileHasAByteOrderMark(String charset) throws IOException {
+    Files.writeString(file, OLD);
+    SettingKeys keys = keys();
+
+    Files.write(file, ("\uFEFF" + NEW + "\r\n").getBytes(charset));
+    clock.updateAndGet(now -> now.plus(LONG_ENOUGH));
+
+    assertThat(takes(keys, NEW)).isTrue();
+    assertThat(takes(keys, OLD)).isFalse();
   }
 }

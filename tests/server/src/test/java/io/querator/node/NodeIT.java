@@ -27,6 +27,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 
 /// The life of a node as its user sees it: processes, signals, exit statuses.
 class NodeIT {
@@ -418,5 +419,17 @@ class NodeIT {
 
   private static String lastLine(NodeProcess node) {
     return node.output().lines().reduce((_, last) -> last).orElse("");
+  }
+
+  @Test
+  void reportsAnUnusableKeyFileWithoutAStackTrace(@TempDir Path folder) throws Exception {
+    Path keys = Files.write(folder.resolve("keys"), new byte[] {'a', (byte) 0xe4, 'b'});
+
+    try (NodeProcess refused = NodeProcess.start(folder, "--access-admin-key-file=" + keys)) {
+      assertThat(refused.awaitEnd()).isEqualTo(1);
+      assertThat(refused.output())
+          .contains("querator: cannot use access.admin-key-file", "is not text in UTF-8")
+          .doesNotContain("Exception");
+    }
   }
 }
