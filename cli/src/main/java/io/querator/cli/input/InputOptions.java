@@ -30,6 +30,8 @@ public final class InputOptions {
     JSON
   }
 
+  private static final Pattern JSON_NAME = Pattern.compile("\\.(json|jsonl|ndjson)$");
+
   private static final Pattern COLUMN_NAMES =
       Pattern.compile(
           "\"?\\p{L}[\\p{L}\\d_ ]{0,40}\"?([,;\t]\"?\\p{L}[\\p{L}\\d_ ]{0,40}\"?){1,99}");
@@ -128,7 +130,9 @@ public final class InputOptions {
       return Format.CSV;
     }
     if (!columns.isEmpty()) {
-      return isArray || first.stripLeading().startsWith("{") ? Format.JSON : Format.CSV;
+      boolean isJson =
+          isArray || first.stripLeading().startsWith("{") || JSON_NAME.matcher(name).find();
+      return isJson ? Format.JSON : Format.CSV;
     }
     if (name.endsWith(".json")) {
       // Many tools write one value per line into .json files.

@@ -46,7 +46,8 @@ record JsonRecords(Source source, Set<String> columns) implements Records {
     } catch (JsonProcessingException e) {
       throw source.error(
           (e.getLocation() == null ? parser.currentLocation() : e.getLocation()).getLineNr(),
-          Json.problem(e) + ". To make each line an item, use --format lines");
+          Json.problem(e)
+              + (columns.isEmpty() ? ". To make each line an item, use --format lines" : ""));
     }
     if (!isEmpty && !unseen.isEmpty()) {
       throw new UsageException(

@@ -219,4 +219,14 @@ final class InputOptionsTest {
         .containsExactly(Map.of("shop", "7"));
     assertThatThrownBy(() -> read(STDIN, bytes, Set.of("shp"))).hasMessageContaining("'shp'");
   }
+
+  @ParameterizedTest
+  @CsvSource({"a.jsonl, # exported", "a.NDJSON, // exported", "a.json, exported"})
+  void doesNotTakeAJsonFileWithACommentForCsv(String name, String comment) {
+    byte[] bytes = expand(comment + "¶{'id': 1, 'name': 'Bob'}¶").getBytes(UTF_8);
+
+    assertThatThrownBy(() -> read(name, bytes, Set.of("id")))
+        .hasMessageContaining("1: this is not JSON")
+        .hasMessageNotContaining("--format");
+  }
 }
