@@ -32,6 +32,11 @@ final class CsvRecords implements Records {
   private long records;
   private long shortRows;
   private long firstShortLine;
+  private long firstTotalLine;
+  private int filledMin = Integer.MAX_VALUE;
+
+  /// The line of the latest row if it fills far fewer cells than every row above it, or 0.
+  private long sparseLastLine;
 
   /// @param columns the columns whose values the records report
   CsvRecords(Source source, CsvLayout layout, long headerLine, Set<String> columns) {
@@ -84,6 +89,7 @@ final class CsvRecords implements Records {
     // Files that were joined repeat their header.
     if (!row.cells().equals(header.row().cells())) {
       checkWidth(row, header.row());
+      watchForTotal(row);
       Map<String, String> values = new HashMap<>();
       for (Map.Entry<String, Integer> column : columnIndexes.entrySet()) {
         values.put(column.getKey(), header.cell(row, column.getValue()));
@@ -129,6 +135,15 @@ final class CsvRecords implements Records {
     }
   }
 
+  private void watchForTotal(CsvRow row) {
+    if (firstTotalLine == 0 && row.looksLikeTotal()) {
+      firstTotalLine = row.line();
+    }
+    int filled = row.filled();
+    sparseLastLine = records > 1 && filled <= filledMin / 2 ? row.line() : 0;
+    filledMin = Math.min(filledMin, filled);
+  }
+
   private void report() {
     if (records == 0 && skippedRows > 0) {
       throw source.error(headerLine, "there are no rows below this header line" + ADVICE);
@@ -141,6 +156,10 @@ final class CsvRecords implements Records {
                   ? ""
                   : "; skipped %s above the header in line %d"
                       .formatted(Words.count(skippedRows, "row"), headerLine)));
+    }
+    long totalLine = firstTotalLine > 0 ? firstTotalLine : sparseLastLine;
+    if (totalLine > 0) {
+      source.note("line " + totalLine + " looks like a row of totals, but is read as an item");
     }
     if (shortRows > 0) {
       source.note(

@@ -16,6 +16,9 @@ record CsvRow(long line, List<String> cells) {
       Pattern.compile(
           "[-+]?\\d[-+\\d.,:/TZ ]*|[^@\\s]+@[^@\\s]+|\\w+://.*|/.+|.+\\.(?i:png|jpe?g|pdf)");
 
+  private static final Pattern TOTAL =
+      Pattern.compile("(?i)(grand |sub-?)?(totals?|totale|totaal|sum|summe|gesamt) ?:?");
+
   CsvRow(CsvRecord record) {
     this(record.getStartingLineNumber(), record.getFields());
   }
@@ -49,5 +52,11 @@ record CsvRow(long line, List<String> cells) {
   /// Whether a cell is evidently not the name of a column.
   boolean hasValue() {
     return cells.stream().anyMatch(cell -> VALUE.matcher(cell.strip()).matches());
+  }
+
+  /// Whether the row starts with a label such as "Total".
+  boolean looksLikeTotal() {
+    String label = cells.stream().filter(cell -> !cell.isBlank()).findFirst().orElse("");
+    return TOTAL.matcher(label.strip()).matches();
   }
 }

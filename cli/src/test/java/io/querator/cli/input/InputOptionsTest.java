@@ -229,4 +229,23 @@ final class InputOptionsTest {
         .hasMessageContaining("1: this is not JSON")
         .hasMessageNotContaining("--format");
   }
+
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = '|',
+      value = {
+        "Total,,1247.00,, | true",
+        ",,1247.00,, | true",
+        "Razem,,1247.00,, | true",
+        "Subtotal:,2,1247.00,EUR,¶3,Al,1.00,EUR,paid | true",
+        "3,Total,1.00,EUR, | false",
+        "3,,,,¶4,Al,1.00,EUR,paid | false"
+      })
+  void namesARowOfTotals(String end, boolean isNamed) throws IOException {
+    String table = "id,name,amount,currency,state¶1,Zoë,1200.00,EUR,paid¶2,Bob,47.00,EUR,due¶";
+
+    assertThat(payloads("a.csv", table + end)).hasSizeGreaterThan(2);
+
+    assertThat(notes.toString().contains("line 4 looks like a row of totals")).isEqualTo(isNamed);
+  }
 }
