@@ -49,11 +49,15 @@ final class Slips {
   }
 
   /// Returns a hint if a line with a syntax error has a value that needs quotes.
-  static String quotingAdvice(String line) {
+  ///
+  /// @param inBrackets whether the error is between brackets or braces
+  static String quotingAdvice(String line, boolean inBrackets) {
     if (NEEDS_QUOTES.matcher(line).find()) {
       return "; put a value that starts with * or @ in quotes, such as \"*/5 * * * *\"";
     }
-    return line.contains("${") ? "; between brackets or braces, put \"${NAME}\" in quotes" : "";
+    return inBrackets && line.contains("${")
+        ? "; between brackets or braces, put \"${NAME}\" in quotes"
+        : "";
   }
 
   /// Whether `text` is enclosed in typographic quotes, which YAML does not treat as quotes.

@@ -123,7 +123,10 @@ public final class YamlText {
     int column = e.getProblemMark().map(Mark::getColumn).orElse(0) + 1;
     int start = e.getContextMark().map(mark -> mark.getLine() + 1).orElse(line);
     String context = e.getContext() == null || e.getContext().isEmpty() ? "" : e.getContext() + " ";
-    String advice = line > lines.size() ? "" : Slips.quotingAdvice(lines.get(line - 1));
+    String advice =
+        line > lines.size()
+            ? ""
+            : Slips.quotingAdvice(lines.get(line - 1), context.contains("flow"));
     if (advice.isEmpty() || !advice(line).isEmpty()) {
       advice = Slips.advice(lines.subList(0, Math.min(line, lines.size())), 1);
     }

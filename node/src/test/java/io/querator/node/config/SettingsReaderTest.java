@@ -502,6 +502,8 @@ class SettingsReaderTest {
     assertThatThrownBy(() -> read("data:\u00a0a\nname: b", Map.of()))
         .hasMessageEndingWith(
             "line 1 holds a no-break space, as copied from a page: type a plain one");
+    assertThatThrownBy(() -> read("data:\u00a0a\nname: ${NAME}", Map.of()))
+        .hasMessageContaining("line 1 holds a no-break space");
     assertThatThrownBy(() -> read("data: a\n---\ndata: b", Map.of()))
         .hasMessageEndingWith(
             ":3:1: begins a second document; settings are one: remove the '---' above");
