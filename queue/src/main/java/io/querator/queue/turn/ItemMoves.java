@@ -263,7 +263,6 @@ public final class ItemMoves {
 
   /// Dead-letters an expired item that the caller has taken from its window.
   public void expire(ItemHead head) {
-    totals.expired++;
     deadLetter(head, DropReason.EXPIRED);
   }
 
@@ -545,6 +544,9 @@ public final class ItemMoves {
       return;
     }
     totals.dead++;
+    if (reason == DropReason.EXPIRED) {
+      totals.expired++;
+    }
     chain.ended(head, ItemChain.Ending.failed(text(reason)), error);
     if (!memory.chains.isInUse() && (settings.deadQueue().isEmpty() || settings.dropsExpired())) {
       discards(head);

@@ -426,6 +426,21 @@ final class PartitionLoopTest {
     assertThat(partition.loop.stats().total()).isEqualTo(4);
   }
 
+  @Test
+  void countsAnItemThatExpiresDuringItsLease() {
+    QueueSettings settings =
+        new QueueSettings(Duration.ofSeconds(2), Duration.ofSeconds(3), 0, "dead");
+    LoopHarness partition = new LoopHarness(settings, LoopHarness.small(2, 2), 100);
+    partition.produce("a");
+    partition.advance(Duration.ofMillis(1_500));
+    assertThat(partition.lease(1)).hasSize(1);
+
+    partition.advance(Duration.ofSeconds(5));
+
+    assertThat(partition.dead).hasSize(1);
+    assertThat(partition.loop.stats().expired()).isEqualTo(1);
+  }
+
   private static void advanceByMinutes(LoopHarness partition, int minutes) {
     IntStream.range(0, minutes).forEach(_ -> partition.advance(Duration.ofMinutes(1)));
   }
