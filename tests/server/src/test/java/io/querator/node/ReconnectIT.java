@@ -1,15 +1,21 @@
 package io.querator.node;
 
+import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatNoException;
+import static org.awaitility.Awaitility.await;
 
 import io.querator.storage.TestPorts;
+import io.querator.storage.TestPostgres;
+import io.querator.storage.TestPostgresServer;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledOnOs;
 import org.junit.jupiter.api.condition.OS;
@@ -40,6 +46,31 @@ final class ReconnectIT {
 
       after.setSoTimeout(20_000);
       assertThatNoException().isThrownBy(() -> after.accept().close());
+    }
+  }
+
+  @Test
+  @Tag("long")
+  void givesNoAdviceAboutPoolsAfterARestart() throws IOException {
+    try (TestPostgresServer postgres = TestPostgres.ownServer();
+        NodeProcess node =
+            NodeProcess.start(
+                directory,
+                "--storage=" + postgres.database().jdbcUrl(),
+                "--storages-0-user=" + postgres.database().user(),
+                "--storages-0-password=" + postgres.database().password())) {
+      node.awaitReady();
+
+      postgres.stop();
+      node.awaitOutput("the storage cannot be used");
+      postgres.start();
+      node.awaitOutput("the storage can be used again");
+      await()
+          .atMost(Duration.ofMinutes(1))
+          .until(
+              () -> node.post("/v1/queues.put", "{\"queue_name\": \"mail\"}").statusCode() == 200);
+
+      assertThat(node.output()).doesNotContain("maxLifetime");
     }
   }
 }
