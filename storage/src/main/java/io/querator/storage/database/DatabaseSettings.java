@@ -2,6 +2,7 @@ package io.querator.storage.database;
 
 import static java.util.Objects.requireNonNull;
 
+import io.querator.storage.sql.login.LoginBackoff;
 import io.querator.storage.url.PasswordSource;
 import java.time.Duration;
 import org.jspecify.annotations.Nullable;
@@ -35,6 +36,8 @@ public record DatabaseSettings(
     requireNonNull(url, "url");
     requireNonNull(schema, "schema");
     requireNonNull(commitTimeout, "commitTimeout");
+    // All connections that are made from these settings back off together.
+    passwordSource = LoginBackoff.of(passwordSource);
   }
 
   /// Settings with a fixed password, for a server that must run with `fsync=on`.

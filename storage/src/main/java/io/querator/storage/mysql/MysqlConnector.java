@@ -3,7 +3,7 @@ package io.querator.storage.mysql;
 import io.querator.storage.alarm.LimitedSockets;
 import io.querator.storage.sql.Connector;
 import io.querator.storage.sql.Hosts;
-import io.querator.storage.url.PasswordSource;
+import io.querator.storage.sql.login.LoginBackoff;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.util.Properties;
@@ -24,7 +24,7 @@ final class MysqlConnector implements Connector {
   private final MysqlUrl url;
   private final Hosts hosts;
   private final Properties properties;
-  private final PasswordSource passwordSource;
+  private final LoginBackoff logins;
   private final Preparation preparation;
   private final Driver driver = new Driver();
   private volatile boolean withoutTls;
@@ -39,7 +39,7 @@ final class MysqlConnector implements Connector {
     this.hosts = hosts;
     this.url = MysqlUrl.parse(settings.url());
     this.properties = properties(settings, url, silentSeconds);
-    this.passwordSource = settings.passwordSource();
+    this.logins = LoginBackoff.of(settings.passwordSource());
     this.preparation = preparation;
   }
 
@@ -124,9 +124,17 @@ final class MysqlConnector implements Connector {
   }
 
   private Connection connect(String host, String sslMode) throws SQLException {
+    return logins.logIn(
+        host,
+        password -> logIn(host, sslMode, password),
+        error -> error.getErrorCode() == MysqlErrors.ACCESS_DENIED);
+  }
+
+  private Connection logIn(String host, String sslMode, @Nullable String password)
+      throws SQLException {
     Properties all = new Properties();
     all.putAll(properties);
-    put(all, "password", passwordSource.current(), url.password());
+    put(all, "password", password, url.password());
     all.setProperty("sslMode", sslMode);
     if (sslMode.equals("disable")) {
       all.putIfAbsent("allowPublicKeyRetrieval", "true");

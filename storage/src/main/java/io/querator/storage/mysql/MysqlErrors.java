@@ -18,6 +18,7 @@ final class MysqlErrors implements SqlErrors {
   static final int FENCED = 1242;
 
   static final int PACKET_TOO_LARGE = 1153;
+  static final int ACCESS_DENIED = 1045;
 
   /// `ER_DUP_ENTRY`.
   static final int DUPLICATE = 1062;

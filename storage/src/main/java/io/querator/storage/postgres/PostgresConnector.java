@@ -2,12 +2,13 @@ package io.querator.storage.postgres;
 
 import io.querator.storage.sql.Connector;
 import io.querator.storage.sql.Hosts;
-import io.querator.storage.url.PasswordSource;
+import io.querator.storage.sql.login.LoginBackoff;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.util.List;
 import java.util.Map;
 import java.util.Properties;
+import org.jspecify.annotations.Nullable;
 import org.postgresql.Driver;
 
 /// Connects by the driver, with the settings that every session has.
@@ -18,7 +19,7 @@ final class PostgresConnector implements Connector {
   private final PostgresUrl url;
   private final Hosts hosts;
   private final Properties properties;
-  private final PasswordSource passwordSource;
+  private final LoginBackoff logins;
   private final int socketTimeoutMillis;
   private final boolean ownSessions;
   private final String localSettings;
@@ -36,7 +37,7 @@ final class PostgresConnector implements Connector {
     this.localSettings = Session.local(session);
     this.url = PostgresUrl.parse(settings.url());
     this.hosts = hosts;
-    this.passwordSource = settings.passwordSource();
+    this.logins = LoginBackoff.of(settings.passwordSource());
     this.properties = Session.properties(settings, silentSeconds, session);
     this.socketTimeoutMillis =
         Integer.parseInt(properties.getProperty("socketTimeout", "0")) * 1_000;
@@ -63,9 +64,14 @@ final class PostgresConnector implements Connector {
   }
 
   private Connection connect(String host) throws SQLException {
+    return logins.logIn(
+        host, password -> logIn(host, password), PostgresDialect.ERRORS::isWrongPassword);
+  }
+
+  private Connection logIn(String host, @Nullable String password) throws SQLException {
     Properties login = new Properties();
     login.putAll(properties);
-    if (passwordSource.current() instanceof String password) {
+    if (password != null) {
       login.setProperty("password", password);
     }
     Connection connection = driver.connect(url.jdbc(host), login);

@@ -18,6 +18,7 @@ final class PostgresErrors implements SqlErrors {
   private static final String DUPLICATE_PREPARED_STATEMENT = "42P05";
   static final String UNDEFINED_TABLE = "42P01";
   private static final String UNIQUE_VIOLATION = "23505";
+  private static final String INVALID_PASSWORD = "28P01";
   static final String READ_ONLY = "25006";
   static final String COMPLETION_UNKNOWN = "40003";
 
@@ -79,6 +80,11 @@ final class PostgresErrors implements SqlErrors {
         || state.startsWith("3D")
         || state.startsWith("42")
         || (state.equals(PROTOCOL_VIOLATION) && POOLER_REFUSAL.matcher(text(error)).find());
+  }
+
+  /// Poolers and token-based logins use other codes than PostgreSQL's own password check.
+  boolean isWrongPassword(SQLException error) {
+    return state(error).equals(INVALID_PASSWORD) || text(error).contains("authentication failed");
   }
 
   /// Whether a login failure looks like a pooler's rejection of the startup options.

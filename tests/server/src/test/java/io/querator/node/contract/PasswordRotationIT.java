@@ -1,5 +1,8 @@
 package io.querator.node.contract;
 
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
 import com.mongodb.client.MongoClient;
 import com.mongodb.client.MongoClients;
 import io.querator.storage.StoppableServer;
@@ -8,6 +11,7 @@ import io.querator.storage.TestMysqlServer;
 import io.querator.storage.TestPostgres;
 import io.querator.storage.TestPostgresServer;
 import io.querator.storage.mongo.TestMongoServer;
+import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
@@ -16,6 +20,7 @@ import java.sql.SQLException;
 import java.sql.Statement;
 import java.time.Duration;
 import java.util.List;
+import java.util.stream.Stream;
 import org.bson.Document;
 import org.junit.jupiter.api.Assumptions;
 import org.junit.jupiter.api.Tag;
@@ -73,6 +78,56 @@ final class PasswordRotationIT {
           url,
           () -> command(url.replace("//", "//app:old@"), "{updateUser: 'app', pwd: 'new'}"));
     }
+  }
+
+  @Test
+  @Tag("long")
+  void failsFewLoginsWhileTheFileIsLate() throws Exception {
+    Path file = Files.writeString(folder.resolve("password"), "old");
+    try (TestPostgresServer server = TestPostgres.ownServer()) {
+      TestPostgres.Database database = server.database();
+      execute(database.connect(), "CREATE ROLE app SUPERUSER LOGIN PASSWORD 'old'");
+      List<String> flags =
+          List.of(
+              "--storage=" + database.jdbcUrl(),
+              "--storages-0-user=app",
+              "--storages-0-password-file=" + file);
+      try (TestServer node = TestServer.onStorages(flags)) {
+        TestQueue queue = node.queue(info -> info.setRequestedPartitions(4));
+        Traffic traffic = new Traffic(node.api(), queue, 4, Duration.ofSeconds(1)).start(1);
+        try {
+          traffic.awaitMore(ITEMS);
+
+          execute(database.connect(), "ALTER ROLE app PASSWORD 'new'");
+          execute(
+              database.connect(),
+              "SELECT pg_terminate_backend(pid) FROM pg_stat_activity WHERE usename = 'app'");
+
+          await()
+              .during(Duration.ofSeconds(15))
+              .atMost(Duration.ofSeconds(45))
+              .untilAsserted(() -> assertThat(failedLogins(server)).isBetween(1L, 9L));
+          Files.writeString(file, "new");
+          traffic.awaitMore(ITEMS);
+        } finally {
+          traffic.stop();
+        }
+        traffic.assertNothingLost();
+      }
+    }
+  }
+
+  private static long failedLogins(TestPostgresServer server) throws IOException {
+    long count = 0;
+    try (Stream<Path> logs = Files.list(server.directory().resolve("log"))) {
+      for (Path log : logs.toList()) {
+        count +=
+            Files.readAllLines(log).stream()
+                .filter(line -> line.contains("password authentication failed"))
+                .count();
+      }
+    }
+    return count;
   }
 
   private void rotate(StoppableServer database, String url, Executable changePassword)
