@@ -76,6 +76,7 @@ final class OutboxListing {
   private static String why(String reason) {
     return switch (reason) {
       case "no-queue" -> "the queue does not exist";
+      case "locked" -> "another transaction has locked a row";
       case "paused" -> "the queue is paused for producers";
       case "quota" -> "the quota of items is used up";
       case "failing" -> "the queue is unavailable";

@@ -10210,7 +10210,7 @@ components:
           x-protobuf-number: 1
           x-protobuf-type: string
         reason:
-          description: '`no-queue`, `paused`, `quota` or `failing`.'
+          description: '`no-queue`, `paused`, `quota`, `locked` or `failing`.'
           type: string
           x-protobuf-name: reason
           x-protobuf-number: 2

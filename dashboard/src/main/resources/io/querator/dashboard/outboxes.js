@@ -8,7 +8,7 @@ import { causeText, figure, queueName } from './parts.js';
 /** @typedef {import('./types.js').Outbox} Outbox */
 
 /** @type {Record<string, string>} */
-const HELD = { 'no-queue': 'The queue does not exist.', paused: 'The queue is paused for producers.', quota: 'The quota of items is used up.', failing: 'The queue is unavailable.' };
+const HELD = { 'no-queue': 'The queue does not exist.', paused: 'The queue is paused for producers.', quota: 'The quota of items is used up.', locked: 'Another transaction has locked a row.', failing: 'The queue is unavailable.' };
 
 /** A node stops counting the waiting rows, and the refused rows, at this number. */
 const COUNTED_MAX = 100_000;

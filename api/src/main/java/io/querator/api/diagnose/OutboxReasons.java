@@ -31,6 +31,7 @@ final class OutboxReasons {
           case "no-queue" -> "the queue did not exist";
           case "paused" -> "producing is paused";
           case "quota" -> "the namespace has reached its quota of items";
+          case "locked" -> "another transaction has locked one of them";
           default -> "a partition is unavailable";
         };
     return Reasons.reason(
@@ -38,7 +39,9 @@ final class OutboxReasons {
         held.getRows(),
         "Outbox %s holds back %s for this queue, because %s."
             .formatted(Words.quoted(outbox.getName()), Words.count(held.getRows(), "row"), cause),
-        "The rows follow in order as soon as the queue accepts items again.");
+        held.getReason().equals("locked")
+            ? "The rows follow in order as soon as that transaction ends."
+            : "The rows follow in order as soon as the queue accepts items again.");
   }
 
   private static QueueReason refused(Outbox outbox, OutboxRefusedQueue refused) {

@@ -9,6 +9,8 @@ import io.querator.queue.budget.Account;
 import io.querator.queue.budget.MemoryPool;
 import io.querator.queue.budget.Reservation;
 import io.querator.storage.PartitionKey;
+import io.querator.storage.outbox.LockedRowsException;
+import io.querator.storage.outbox.OutboxRow;
 import io.querator.storage.outbox.OutboxState;
 import io.querator.storage.outbox.OutboxState.Part;
 import io.querator.storage.outbox.OutboxTable;
@@ -161,7 +163,7 @@ final class Drainer {
   private Progress deliver(OutboxTable.Page page, boolean hasYielded) {
     Planner.Plan plan = planner.plan(page.rows());
     yielding = page.hasMore() ? plan.limited() : Set.of();
-    if (!plan.isEmpty() && !claimAndSend(plan)) {
+    if (!plan.isEmpty() && !claimAndSend(plan, page.rows())) {
       return Progress.BLOCKED;
     }
     if (page.hasMore() || hasYielded) {
@@ -186,7 +188,7 @@ final class Drainer {
     return page;
   }
 
-  private boolean claimAndSend(Planner.Plan plan) {
+  private boolean claimAndSend(Planner.Plan plan, List<OutboxRow> rows) {
     BatchId batch = new BatchId(nextNumber(), context.tokens().getAsLong());
     Map<Part, Route> claimed = new LinkedHashMap<>();
     for (Planner.Shipment one : plan.shipments()) {
@@ -194,12 +196,36 @@ final class Drainer {
       claimed.put(new Part(name(), one.queue(), partition, batch, one.ids()), one.route());
     }
     List<Part> open = Stream.concat(state.parts().stream(), claimed.keySet().stream()).toList();
-    if (!step(new OutboxState(batch.number(), open), List.of(), plan.refused())) {
+    if (!claim(new OutboxState(batch.number(), open), plan.refused(), rows)) {
       return false;
     }
     claimed.forEach(
         (part, route) -> start(part, true, () -> context.targets().send(name(), batch, route)));
     return settle(claimed.keySet());
+  }
+
+  /// An invalid row that is locked is refused in a later round. Its queue is held, so that such
+  /// rows cannot fill every page.
+  private boolean claim(OutboxState next, Map<String, String> errors, List<OutboxRow> rows) {
+    Map<String, String> refused = new HashMap<>(errors);
+    Set<String> locked = new HashSet<>();
+    while (true) {
+      try {
+        boolean changed = step(next, List.of(), refused);
+        rows.stream()
+            .map(OutboxRow::queue)
+            .distinct()
+            .filter(queue -> !locked.contains(queue))
+            .forEach(queue -> holds.release(queue, Holds.Reason.LOCKED));
+        locked.forEach(holds::holdLocked);
+        return changed;
+      } catch (LockedRowsException e) {
+        refused.keySet().removeAll(e.ids());
+        rows.stream()
+            .filter(row -> e.ids().contains(row.id()))
+            .forEach(row -> locked.add(row.queue()));
+      }
+    }
   }
 
   /// Asks for the outcome of each open part that has no running call, and closes the parts whose
@@ -225,11 +251,29 @@ final class Drainer {
       if (attempt.delivery().join() instanceof Delivery.Unknown) {
         attempts.remove(part);
         holds.hold(part.queue(), Holds.Reason.FAILING, part.ids().size());
-      } else {
+      } else if (!holds.has(part.queue(), Holds.Reason.LOCKED)
+          || !holds.isBackingOff(part.queue())) {
         known.put(part, attempt);
       }
     }
-    return known.isEmpty() || close(known);
+    return closeUnlocked(known);
+  }
+
+  /// A part with a locked row stays open, which holds back only the later rows of its queue.
+  private boolean closeUnlocked(Map<Part, Attempt> known) {
+    while (!known.isEmpty()) {
+      try {
+        return close(known);
+      } catch (LockedRowsException e) {
+        for (Part part : List.copyOf(known.keySet())) {
+          if (part.ids().stream().anyMatch(e.ids()::contains)) {
+            known.remove(part);
+            holds.hold(part.queue(), Holds.Reason.LOCKED, part.ids().size());
+          }
+        }
+      }
+    }
+    return true;
   }
 
   private Delivery ask(Part part) {
@@ -301,6 +345,7 @@ final class Drainer {
       }
     });
     healthy.forEach(queue -> holds.release(queue, Holds.Reason.FAILING));
+    healthy.forEach(queue -> holds.release(queue, Holds.Reason.LOCKED));
   }
 
   private boolean step(OutboxState next, List<String> deleted, Map<String, String> refused) {

@@ -26,6 +26,7 @@ final class Holds {
     NO_QUEUE("no-queue"),
     PAUSED("paused"),
     QUOTA("quota"),
+    LOCKED("locked"),
     FAILING("failing");
 
     /// The reason in `outboxes.list`.
@@ -63,6 +64,13 @@ final class Holds {
       changes++;
     }
     holds.put(queue, new Hold(reason, rows, backoff, clock.instant().plus(backoff)));
+  }
+
+  /// Holds a queue that has a locked row, unless the queue is missing or paused anyway.
+  void holdLocked(String queue) {
+    if (!has(queue, Reason.NO_QUEUE) && !has(queue, Reason.PAUSED)) {
+      hold(queue, Reason.LOCKED, 1);
+    }
   }
 
   /// Ends a queue's hold if it has this reason.
@@ -131,7 +139,7 @@ final class Holds {
     return switch (reason) {
       case NO_QUEUE, PAUSED -> false;
       case QUOTA -> targets.find(queue).map(one -> targets.hasRoom(one.namespace())).orElse(true);
-      case FAILING -> true;
+      case LOCKED, FAILING -> true;
     };
   }
 
@@ -139,7 +147,7 @@ final class Holds {
     return switch (reason) {
       case NO_QUEUE -> targets.find(queue).isPresent();
       case PAUSED -> targets.find(queue).filter(OutboxTargets.Target::paused).isEmpty();
-      case QUOTA, FAILING -> false;
+      case QUOTA, LOCKED, FAILING -> false;
     };
   }
 

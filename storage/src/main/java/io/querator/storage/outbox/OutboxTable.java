@@ -89,6 +89,7 @@ public interface OutboxTable extends AutoCloseable {
   /// before the new state becomes visible. On MongoDB they are changed even if the state is not.
   ///
   /// @return false if another node has changed the state first
+  /// @throws LockedRowsException if another transaction has locked some of the rows
   boolean step(Step step);
 
   /// Counts the rows of each queue, within [#COUNTED_MAX] and [#COUNTED_QUEUES_MAX]. If it stops

@@ -1,10 +1,12 @@
 package io.querator.storage.sql;
 
 import io.querator.storage.StorageException;
+import io.querator.storage.outbox.LockedRowsException;
 import io.querator.storage.outbox.OutboxName;
 import io.querator.storage.outbox.OutboxRow;
 import io.querator.storage.outbox.OutboxState;
 import io.querator.storage.outbox.OutboxTable;
+import java.sql.BatchUpdateException;
 import java.sql.Connection;
 import java.sql.PreparedStatement;
 import java.sql.SQLException;
@@ -12,6 +14,7 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Collection;
 import java.util.Comparator;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -34,6 +37,10 @@ public final class SqlOutbox implements OutboxTable {
 
   /// The number of the state that this connection has last read or written.
   private long stateNumber;
+
+  /// Whether a step has timed out on a lock. Only then do steps look for locked rows first, which
+  /// costs a statement.
+  private boolean expectsLocks;
 
   private record Group(Count count, long lastId) {}
 
@@ -103,14 +110,27 @@ public final class SqlOutbox implements OutboxTable {
         "change",
         name,
         () -> {
-          begin();
-          boolean changed = change(step);
+          boolean changed = beginAndChange(step);
           end(changed);
           if (changed) {
             stateNumber = step.next().number();
           }
           return changed;
         });
+  }
+
+  private boolean beginAndChange(Step step) throws SQLException {
+    begin();
+    try {
+      return change(step);
+    } catch (SQLException e) {
+      if (expectsLocks || !dialect.errors().isLockTimeout(e)) {
+        throw e;
+      }
+      end(false);
+      expectsLocks = true;
+      return beginAndChange(step);
+    }
   }
 
   private boolean change(Step step) throws SQLException {
@@ -123,6 +143,9 @@ public final class SqlOutbox implements OutboxTable {
     if (replace.update(connection) == 0) {
       return false;
     }
+    if (expectsLocks) {
+      lockRows(step);
+    }
     long[] ids = step.deleted().stream().mapToLong(Long::parseLong).toArray();
     if (ids.length > 0 && dialect.delete(connection, ids) < ids.length) {
       checkNoneIsWaiting(step.deleted(), "DELETE");
@@ -131,6 +154,33 @@ public final class SqlOutbox implements OutboxTable {
       refuse(step.refused());
     }
     return true;
+  }
+
+  /// Locks the rows of `step` without waiting, or rolls back and throws [LockedRowsException].
+  private void lockRows(Step step) throws SQLException {
+    Set<String> skipped = new HashSet<>(step.deleted());
+    skipped.addAll(step.refused().keySet());
+    skipped.removeAll(select(skipped, "FOR UPDATE SKIP LOCKED"));
+    Set<String> existing = select(skipped, "");
+    try {
+      // A row security policy also makes the database skip a row, but only a lock makes this fail.
+      select(existing, "FOR UPDATE NOWAIT");
+    } catch (SQLException e) {
+      if (!dialect.errors().isLockTimeout(e)) {
+        throw e;
+      }
+      end(false);
+      throw new LockedRowsException(existing);
+    }
+  }
+
+  private Set<String> select(Set<String> ids, String locking) throws SQLException {
+    if (ids.isEmpty()) {
+      return Set.of();
+    }
+    String sql =
+        "SELECT id FROM %s WHERE id IN (%s) %s".formatted(table, String.join(",", ids), locking);
+    return Set.copyOf(reads.list(connection, sql, row -> Long.toString(row.getLong(1))));
   }
 
   private void refuse(Map<String, String> errors) throws SQLException {
@@ -146,6 +196,9 @@ public final class SqlOutbox implements OutboxTable {
       if (Arrays.stream(update.executeBatch()).anyMatch(rows -> rows == 0)) {
         checkNoneIsWaiting(errors.keySet(), "UPDATE");
       }
+    } catch (BatchUpdateException e) {
+      // MariaDB's driver may put the error code only into the cause.
+      throw e.getCause() instanceof SQLException cause ? cause : e;
     }
   }
 

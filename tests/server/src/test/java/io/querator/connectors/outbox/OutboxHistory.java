@@ -7,6 +7,7 @@ import io.querator.api.outbox.OutboxTargets.Delivery;
 import io.querator.service.ServedQueue;
 import io.querator.storage.PartitionKey;
 import io.querator.storage.StorageException;
+import io.querator.storage.outbox.LockedRowsException;
 import io.querator.storage.outbox.OutboxRow;
 import io.querator.storage.outbox.OutboxState;
 import io.querator.storage.outbox.OutboxTable;
@@ -196,6 +197,8 @@ final class OutboxHistory {
       if (deletesFirst) {
         mayStallOrCrash();
         table.changeRows(step);
+      } else if (!step.deleted().isEmpty() && oneIn(8)) {
+        throw new LockedRowsException(Set.of(step.deleted().getFirst()));
       }
       return withFaults(() -> table.step(step));
     }

@@ -12,6 +12,7 @@ import io.querator.client.message.Reply;
 import io.querator.node.contract.TestOutbox.Row;
 import io.querator.storage.TestPostgres;
 import io.querator.storage.database.Database;
+import io.querator.storage.outbox.LockedRowsException;
 import io.querator.storage.outbox.OutboxName;
 import io.querator.storage.outbox.OutboxRow;
 import io.querator.storage.outbox.OutboxState;
@@ -71,6 +72,12 @@ final class PostgresOutboxIT extends SqlOutboxContract {
         var user = sql().begin("locked_outbox")) {
       application().commit("locked_outbox", List.of(Row.of("mail", "locked")));
       user.run("UPDATE locked_outbox SET kind = 'edited'");
+
+      assertThatThrownBy(() -> table.step(deletionOfFirstRow(table)))
+          .isInstanceOfSatisfying(
+              LockedRowsException.class, locked -> assertThat(locked.ids()).containsExactly("1"));
+
+      user.run("LOCK TABLE locked_outbox");
 
       assertThatThrownBy(() -> table.step(deletionOfFirstRow(table)))
           .hasMessageEndingWith("another transaction has locked the table or one of its rows");

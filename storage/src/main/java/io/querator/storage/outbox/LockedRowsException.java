@@ -1,0 +1,20 @@
+package io.querator.storage.outbox;
+
+import java.util.Set;
+
+/// A step has changed nothing, because other transactions have locked some of its rows. Unlike
+/// after other failures, the connection can still be used.
+public final class LockedRowsException extends RuntimeException {
+  private static final long serialVersionUID = 1L;
+
+  private final transient Set<String> ids;
+
+  public LockedRowsException(Set<String> ids) {
+    super("another transaction has locked rows of the outbox");
+    this.ids = Set.copyOf(ids);
+  }
+
+  public Set<String> ids() {
+    return ids;
+  }
+}
