@@ -71,6 +71,14 @@ final class Commit {
       return new Diverged(false);
     } catch (TurnDocuments.DamagedItemException e) {
       return new Refused(batch.partition().epoch(), Reason.DATA, String.valueOf(e.getMessage()));
+    } catch (IllegalStateException e) {
+      if (!MongoErrors.isClosed(e)) {
+        throw e;
+      }
+      // The client may have been closed after it had sent the turn.
+      holding.breakOff();
+      errors.accept("cannot commit: the connection to the database was closed");
+      return new Unavailable(true);
     }
   }
 

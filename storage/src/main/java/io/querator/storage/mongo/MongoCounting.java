@@ -138,6 +138,8 @@ final class MongoCounting implements Counting {
       throw switch (e.getCause()) {
         case MongoException cause -> MongoErrors.exception("count", cause);
         case StorageException cause -> cause;
+        case IllegalStateException cause when MongoErrors.isClosed(cause) ->
+            new StorageException.Unavailable("cannot count: the storage is closed", cause);
         case null, default -> new IllegalStateException("cannot count", e.getCause());
       };
     } catch (CancellationException e) {

@@ -64,7 +64,7 @@ public final class MongoErrors {
   }
 
   /// Whether the driver threw `error` because its client was closed.
-  private static boolean isClosed(IllegalStateException error) {
+  public static boolean isClosed(IllegalStateException error) {
     return String.valueOf(error.getMessage()).startsWith("state should be");
   }
 

@@ -4,6 +4,7 @@ import static io.querator.storage.Samples.batch;
 import static io.querator.storage.Samples.claim;
 import static io.querator.storage.Samples.item;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.mongodb.MongoTimeoutException;
 import io.querator.storage.CommitResult;
@@ -13,10 +14,12 @@ import io.querator.storage.CommitResult.Unavailable;
 import io.querator.storage.Epoch;
 import io.querator.storage.OpenResult.Opened;
 import io.querator.storage.PartitionKey;
+import io.querator.storage.StorageException;
 import io.querator.storage.item.ItemHead;
 import io.querator.storage.item.PositionRange;
 import io.querator.storage.item.StoredItem;
 import io.querator.storage.mongo.connection.Connections;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -39,6 +42,7 @@ final class MongoUnsentTurnIT {
   private final ThreadLocal<Runnable> insteadOfNextRequest = new ThreadLocal<>();
 
   @AutoClose private MongoPartitionStore store;
+  private Connections connections;
   private Opened opened;
 
   @BeforeEach
@@ -61,7 +65,7 @@ final class MongoUnsentTurnIT {
             },
             real.trimEvery(),
             real.partBytes());
-    Connections connections = new Connections(settings, null);
+    connections = new Connections(settings, null);
     store = new MongoPartitionStore(settings, interrupted, connections, connections.server());
     PartitionKey key = PartitionKey.random(new Random());
     store.create(key);
@@ -119,5 +123,32 @@ final class MongoUnsentTurnIT {
     assertThat(commit(3, 3)).as("before it is opened again").isEqualTo(new Unavailable(false));
     opened = (Opened) store.reopen(opened);
     assertThat(heads()).isEmpty();
+  }
+
+  @Test
+  void reportsAnUnknownOutcomeIfTheClientIsClosedDuringACommit() {
+    insteadOfNextRequest.set(connections::close);
+
+    assertThat(commit(1, 2)).isEqualTo(new Unavailable(true));
+  }
+
+  @Test
+  void translatesTheErrorsOfAClosedClient() {
+    assertThat(commit(1, 2)).isInstanceOf(Committed.class);
+    String server = store.server();
+
+    connections.close();
+
+    assertThat(store.server()).isEqualTo(server);
+    List<Runnable> calls =
+        List.of(
+            this::heads,
+            store::databaseTime,
+            store::confirmWrites,
+            store.catalogue()::versions,
+            () -> store.count(opened, PositionRange.READY, Instant.EPOCH).await());
+    assertThat(calls)
+        .allSatisfy(
+            call -> assertThatThrownBy(call::run).isInstanceOf(StorageException.Unavailable.class));
   }
 }
