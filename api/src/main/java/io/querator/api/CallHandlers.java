@@ -134,6 +134,7 @@ public final class CallHandlers {
             try {
               return handler.handle(request, context);
             } catch (StorageException.Unavailable | StorageException.Fenced e) {
+              Refusals.logCause(call.path() + ": " + e.getMessage());
               log.atDebug()
                   .addKeyValue("path", call.path())
                   .setCause(e)

@@ -139,7 +139,7 @@ public record QueueLookup(NodeService service) {
     if (queue == null) {
       checkLoaded();
       if (!service.catchUp(CATALOGUE)) {
-        throw Refusals.notReady();
+        throw Refusals.notReady("the queue definitions could not be read in time");
       }
       if (queues().isDamaged(name)) {
         throw Refusals.damagedDefinition(name);

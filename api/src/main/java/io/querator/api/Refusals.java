@@ -157,6 +157,17 @@ public final class Refusals {
     return retry(RefusalCode.UNAVAILABLE, INTERNAL_ERROR);
   }
 
+  /// Like [#notReady()], for a cause that is not logged elsewhere.
+  public static ReplyException notReady(String cause) {
+    logCause(cause);
+    return notReady();
+  }
+
+  /// Clients are not told the cause, which may name a database. The log suppresses repetitions.
+  static void logCause(String cause) {
+    log.atWarn().addKeyValue("cause", cause).log("a call was refused with 'internal error'");
+  }
+
   static ReplyException damagedDefinition(String queue) {
     return retry(
         RefusalCode.UNAVAILABLE,
@@ -250,7 +261,8 @@ public final class Refusals {
                   + "' is the dead queue of '"
                   + other
                   + "', use force");
-      case CONTENDED -> throw retry(RefusalCode.UNAVAILABLE, INTERNAL_ERROR);
+      case CONTENDED ->
+          throw notReady("queue '" + name + "' is being changed, or a partition does not answer");
       case SHUTDOWN -> throw shutdown();
       case LEFT -> throw left();
     }

@@ -86,7 +86,7 @@ public final class PlanHandler implements CallHandler<QueuesPlanRequest, QueuesP
     }
     new QueueLookup(service).checkLoaded();
     if (!service.catchUp(CATALOGUE_TIMEOUT)) {
-      throw Refusals.notReady();
+      throw Refusals.notReady("the queue definitions could not be read in time");
     }
     Plan plan = new Plan(context);
     QueuesPlanResponse.Builder response = QueuesPlanResponse.newBuilder();

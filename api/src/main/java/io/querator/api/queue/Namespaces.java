@@ -26,7 +26,7 @@ public record Namespaces(AccessData access, NodeService service) implements Name
     if (!access.book().hasNamespace(name)) {
       boolean read = access.catchUp(CATCH_UP);
       if (!access.book().hasNamespace(name)) {
-        throw read ? missing(name) : Refusals.notReady();
+        throw read ? missing(name) : Refusals.notReady("the namespaces could not be read in time");
       }
     }
   }

@@ -216,7 +216,7 @@ final class SubscriptionHandlers {
       io.querator.client.message.Subscription request,
       RequestContext context) {
     if (!service.catchUp(CATALOGUE_TIMEOUT)) {
-      throw Refusals.notReady();
+      throw Refusals.notReady("the queue definitions could not be read in time");
     }
     ControlCommand.Configure configure = new ControlCommand.Configure(queue.settings());
     var _ = Refusals.value(slot.index(), queue.call(slot, configure, deadlines.byDefault(context)));

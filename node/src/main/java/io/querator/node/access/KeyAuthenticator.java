@@ -141,7 +141,7 @@ public final class KeyAuthenticator implements Authenticator, SigningKeys {
   /// Reads the latest changes, because another node may have created an unknown key just now.
   private static void catchUp(AccessData known) {
     if (!known.catchUp(CATCH_UP)) {
-      throw Refusals.notReady();
+      throw Refusals.notReady("the API keys could not be read in time");
     }
   }
 

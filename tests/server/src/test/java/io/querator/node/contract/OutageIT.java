@@ -99,6 +99,12 @@ class OutageIT {
       assertThat(refused.reply().getDetailsMap()).containsEntry("outcome", "not-executed");
       await().atMost(PATIENCE).until(() -> log.tells("the storage cannot be used"));
       assertThat(log.tells("let the url lead to the primary")).isTrue();
+      assertThat(server.api().json(Call.QUEUES_PUT.path(), "{\"queue_name\": \"new\"}").status())
+          .isEqualTo(454);
+      assertThat(log.lines())
+          .anySatisfy(line ->
+              assertThat(line).contains("internal error", Call.QUEUES_PUT.path(), "read-only"));
+      assertThat(log.tells("read_only = off")).isFalse();
       await()
           .untilAsserted(() ->
               assertThat(server.api().get("/metrics").text())
