@@ -56,6 +56,7 @@ class CreateTable(migrations.CreateModel):
 
 class Migration(migrations.Migration):
     initial = True
+    atomic = False  # Dropping both tables in one transaction can deadlock with a node that reads them.
     operations = [
         CreateTable(
             "Outbox",
