@@ -1,14 +1,14 @@
 // Tests with the SDK of the last release. bin/check-compatibility builds it, and sets QUERATOR_RELEASED_SDK to its folder.
 import assert from "node:assert/strict";
 import * as current from "querator";
-import { nodeTest, until } from "./support.js";
+import { nodeTest, until, url } from "./support.js";
 
 const folder = process.env.QUERATOR_RELEASED_SDK;
 export const released = { ...(await import(`${folder}/index.js`)), ...(await import(`${folder}/testing.js`)) };
 export const SETTINGS = { keepMs: 600_000, retryDelayMs: 1 };
 
 export function serve(t, sdk, queue, handlers) {
-  const client = new sdk.Client(process.env.QUERATOR_TEST_URL);
+  const client = new sdk.Client(url);
   const worker = new sdk.Worker(queue, handlers, { client, concurrency: 2, signals: false, logger: { warn() {} } });
   worker.run();
   t.after(() => worker.stop(0));
