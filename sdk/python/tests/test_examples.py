@@ -199,23 +199,27 @@ def test_first_program_of_the_guide_to_failure_handlers(capsys):
 def run_from_workflow_guide(pattern, **names):
     """Runs the code blocks that match the pattern, and returns their variables."""
     text = (EXAMPLES.parent / "docs/guides/workflows.md").read_text("utf-8")
-    names |= {"tasks": Tasks("orders", keep=600, strict=True), "current_item": current_item, "Reject": Reject}
+    tasks = Tasks("orders", keep=600, strict="0.6")
+    names |= {"tasks": tasks, "current_item": current_item, "Reject": Reject}
     for block in re.findall(r"```python\n(.*?)```", text, re.DOTALL):
         if re.search(pattern, block):
             exec(block, names)
     return names
 
 
-def test_fallback_of_the_guide():
+@pytest.mark.parametrize(("status", "fallback"), [(402, ["invoice"]), (403, [])])
+def test_fallback_of_the_guide(status, fallback):
+    request = httpx.Request("POST", "https://bank.example.com")
+    error = httpx.HTTPStatusError("refused", request=request, response=httpx.Response(status))
     effects = Effects()
-    card = effects.step("card", *[OSError()] * 3)
+    card = effects.step("card", *[error] * 3)
     names = run_from_workflow_guide(
         "def pay", charge=lambda key: card(), send_invoice=effects.step("invoice")
     )
     with Simulation(names["tasks"], crash_after_steps=True) as simulation:
         names["pay"].enqueue()
         simulation.run()
-    assert effects == ["card", "card", "card", "invoice"]
+    assert effects == ["card", "card", "card", *fallback]
 
 
 def test_reminders_of_the_guide():
