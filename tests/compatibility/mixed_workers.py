@@ -12,13 +12,17 @@ from contextlib import contextmanager, suppress
 from pathlib import Path
 
 import querator
-from querator import Job, Reject, Tasks, current_item
+from querator import Again, Job, Reject, Tasks, current_item
 
 EFFECTS = Path("effects.txt")
 STEPS = ["reserve", "coupon", "card", "bank", "part", "ship"]
 WAIT_SECONDS = 180
 
 tasks = Tasks("mixed-workers", keep=3600)
+# Each SDK runs these tasks with its latest strictness.
+sagas = Tasks(
+    "mixed-sagas", keep=3600, retry_delay=0.01, strict="0.6" if hasattr(querator, "StepFailure") else True
+)
 
 
 def effect(order: str, step: str, error: Exception | None = None) -> str:
@@ -50,6 +54,26 @@ def order(name: str) -> list[str]:
     values += item.gather("parts", [part.using(alias=name).item(name)])
     item.pause("nap", 0.01)
     return [*values, item.once("ship", lambda: effect(name, "ship"))]
+
+
+@sagas.task
+def saga(name: str, catches_error: bool) -> None:
+    item = current_item()
+    if catches_error:  # Only an earlier mode gets past this step, and 0.6 must then never run it.
+        with suppress(OSError):
+            item.once("coupon", lambda: effect(name, "coupon", OSError("expired")))
+    try:
+        item.once("card", lambda: effect(name, "card", OSError("declined")), attempts=3)
+    except Reject:
+        item.once("bank", lambda: effect(name, "bank"))
+
+    def instalment(number: int) -> Again[int] | None:
+        item.once("pay", lambda: effect(name, "pay"))
+        if number == 2:
+            item.wait_for("approval")
+        return Again(number + 1) if number < 3 else None
+
+    item.loop("instalments", instalment, 1)
 
 
 @contextmanager
@@ -90,6 +114,21 @@ def finish(jobs: dict[str, Job[list[str]]]) -> None:
         assert all(steps.count(each) == 1 for each in STEPS), f"{name} ran {steps}"
 
 
+def begin_sagas(prefix: str, count: int, catches_error: bool = False) -> dict[str, Job[None]]:
+    jobs = {f"{prefix}-{n}": saga.enqueue(f"{prefix}-{n}", catches_error) for n in range(count)}
+    for job in jobs.values():
+        until_waiting(job, "approval")
+    return jobs
+
+
+def finish_sagas(jobs: dict[str, Job[None]], *first_steps: str) -> None:
+    for name, job in jobs.items():
+        job.signal("approval")
+        job.result(WAIT_SECONDS)
+        steps = [step for owner, step, _ in effects() if owner == name]
+        assert steps == [*first_steps, *["card"] * 3, "bank", *["pay"] * 3], f"{name} ran {steps}"
+
+
 def effects() -> list[list[str]]:
     return [line.split(" ", 2) for line in EFFECTS.read_text().splitlines()]
 
@@ -98,21 +137,27 @@ def check(released: str) -> None:
     current = str(Path(querator.__file__).parents[1])
     with worker(released):
         upgraded = begin("upgraded", 2)
+        waiting = begin_sagas("upgraded-saga", 1, catches_error=True)
     with worker(current):
         finish(upgraded)
         rolled_back = begin("rolled-back", 2)
+        finish_sagas(waiting, "coupon")
+        waiting = begin_sagas("rolled-back-saga", 1)
     with worker(released):
         finish(rolled_back)
+        finish_sagas(waiting)
         with worker(current):
             finish(begin("mixed", 10))
-    sdks = {sdk for owner, _, sdk in effects() if owner.startswith("mixed")}
-    assert len(sdks) == 2, f"only {sdks} ran steps on the shared queue"
+            finish_sagas(begin_sagas("shared-saga", 10))
+    for prefix in ("mixed", "shared-saga"):
+        sdks = {sdk for owner, _, sdk in effects() if owner.startswith(prefix)}
+        assert len(sdks) == 2, f"only {sdks} ran steps on the shared queue"
 
 
 if __name__ == "__main__":
     if sys.argv[1:]:
         check(sys.argv[1])
     else:
-        with tasks.worker(concurrency=1):
+        with tasks.worker(sagas, concurrency=1):
             print(querator.__file__, flush=True)
             sys.stdin.read()
