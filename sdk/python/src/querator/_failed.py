@@ -41,14 +41,14 @@ class Failed:
     error: str
     """The error of the last failed attempt, or the reason for cancelling. It can be empty."""
 
-    def __init__(self, item: Item[Any], types: TaskTypes, stored: list[Json] | QueratorError) -> None:
+    def __init__(self, item: Item[Any], types: TaskTypes, steps: list[Json] | QueratorError) -> None:
         job = item._attempt.failed_job
         self.id, self.reason, self.error = job["id"], job["reason"], job.get("error", "")
         self._item = item
         self._types = types
-        records = stored if isinstance(stored, list) else []
-        steps = {each["name"]: each for each in records if not each.get("signal")}
-        self._steps = stored if isinstance(stored, QueratorError) else steps
+        records = steps if isinstance(steps, list) else []
+        by_name = {each["name"]: each for each in records if not each.get("signal")}
+        self._steps = steps if isinstance(steps, QueratorError) else by_name
         self._signals = {each["name"]: each for each in records if is_sent(each)}
 
     def __repr__(self) -> str:

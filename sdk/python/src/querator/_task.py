@@ -7,7 +7,7 @@ import functools
 import importlib
 import inspect
 from collections.abc import Awaitable, Callable, Coroutine, Mapping, Sequence
-from dataclasses import dataclass, field
+from dataclasses import dataclass, field, replace
 from datetime import datetime
 from typing import TYPE_CHECKING, Any, Generic, Literal, ParamSpec, TypeVar, overload
 
@@ -20,7 +20,7 @@ from ._job import Job, tasks_by_queue
 from ._jobs import job_fields
 from ._outbox import OutboxRow, write_row
 from ._outputs import Done, Split
-from ._policy import Policy
+from ._retries import Retries
 from ._task_types import TaskTypes
 from ._unreadable import decoded, leave_unknown_arguments, read_payload
 from ._verdicts import Reject
@@ -56,13 +56,15 @@ class Task(Generic[P, R_co]):
     name: str
     """The `kind` of its jobs."""
 
-    def __init__(self, tasks: Tasks, name: str, function: Callable[P, R_co], policy: Policy) -> None:
+    def __init__(
+        self, tasks: Tasks, name: str, function: Callable[P, R_co], retries: Retries, **options: Any
+    ) -> None:
         functools.update_wrapper(self, function, updated=())
         self.name = name
         self._tasks = tasks
         self._function = function
-        self._policy = policy
-        self._types = TaskTypes(name, function, policy.retired)
+        self._policy = replace(tasks._policy, retries=retries, **options)
+        self._types = TaskTypes(name, function, self._policy.retired)
         self._options: Json = {}
 
     def __call__(self, /, *args: P.args, **kwargs: P.kwargs) -> R_co:

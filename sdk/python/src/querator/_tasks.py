@@ -186,12 +186,10 @@ class Tasks:
         if not isinstance(arguments, Mapping | None):
             raise TypeError("arguments must be given by name, as in arguments={'days': 30}")
 
-        policy = dataclasses.replace(
-            self._policy, retries=retries, retired=retired, failure_body=failure_body, named_zones=named_zones
-        )
+        options = {"retired": retired, "failure_body": failure_body, "named_zones": named_zones}
 
         def register(function: Callable[P, R]) -> Task[P, R]:
-            task = Task(self, self._free_name(name, function), function, policy)
+            task = Task(self, self._free_name(name, function), function, retries, **options)
             if is_periodic:
                 try:
                     item = task._item((), dict(arguments or {}))
