@@ -226,3 +226,29 @@ def test_the_longest_delay_of_concurrent_steps_applies():
         )
 
     assert attempt(handle).delay == 600
+
+
+@needs_task_groups
+def test_a_handler_recovers_from_a_rejection_in_a_task_group():
+    async def hotel():
+        effects.append("hotel")
+        await asyncio.sleep(0.02)
+
+    async def handle(item):
+        try:
+            async with asyncio.TaskGroup() as group:
+                group.create_task(item.once_async("card", effects.step("card", Reject("declined"))))
+                group.create_task(item.once_async("hotel", hotel))
+        except Exception:
+            await item.pause_async("nap", 1)
+            await item.once_async("undo", effects.step("undo"))
+
+    effects = Effects()
+    simulated(handle, worker_options={"strict": "0.6"}).result()
+    assert effects == ["card", "hotel", "undo"]
+
+
+def test_a_plain_function_that_wraps_an_async_handler_fails_with_the_error_of_its_step(world):
+    job = world(lambda item: item.once_async("card", lambda: 1 / 0), strict="0.6")
+    with pytest.raises(Dead, match=r"\(attempts\): ZeroDivisionError"):
+        job.result()

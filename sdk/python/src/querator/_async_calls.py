@@ -6,6 +6,7 @@ import asyncio
 import functools
 import weakref
 from collections.abc import Callable, Coroutine
+from contextlib import suppress
 from dataclasses import dataclass
 from typing import Any, NoReturn
 
@@ -15,6 +16,7 @@ from ._step_errors import StepErrors
 from ._verdicts import Reject
 
 _Work = Coroutine[Any, Any, Any]
+_PRUNE_EVERY = 1000
 
 
 @dataclass(eq=False, slots=True)
@@ -50,16 +52,26 @@ class AsyncCalls:
             if isinstance(error, asyncio.CancelledError):
                 if has_effect and isinstance(rule := call.journal.rule, StepErrors):
                     rule.interrupt(call, pending.name, error)
-            elif call.attempt.is_failing and not call.enclosing and not item.cancelled:
-                # A task group would cancel the running steps as soon as this task raises.
-                await call.attempt.let_others_proceed()
-                if not isinstance(error, Exception):  # The task with the step's error raises first.
+                raise
+            if isinstance(error, Reject):
+                self._note_rejected()
+            # A task group would cancel the running steps as soon as this task raises.
+            is_fatal = call.attempt.is_failing or (isinstance(error, Reject) and _is_in_task_group())
+            if is_fatal and not call.enclosing and not item.cancelled:
+                with suppress(asyncio.CancelledError):  # The call already has its outcome.
                     await call.attempt.let_others_proceed()
-            elif isinstance(error, Reject) and (task := asyncio.current_task()):
-                self._rejected.add(task)
+                    if not isinstance(error, Exception):  # The task with the step's error raises first.
+                        await call.attempt.let_others_proceed()
+                item.raise_if_cancelled()
             raise
         finally:
             self._pending.discard(pending)
+
+    def _note_rejected(self) -> None:
+        if len(self._rejected) % _PRUNE_EVERY == 0:
+            self._rejected = {each for each in self._rejected if not each.done() or _is_unread(each)}
+        if task := asyncio.current_task():
+            self._rejected.add(task)
 
     def require_none_dropped(self, call: StepCall) -> None:
         if self._dropped:
@@ -67,11 +79,21 @@ class AsyncCalls:
 
     def require_all_awaited(self, call: StepCall) -> None:
         for task in list(self._rejected):
-            # asyncio clears this flag when anybody reads the task's exception. It has no public equivalent.
-            if getattr(task, "_log_traceback", False) and isinstance(error := task.exception(), Reject):
+            if _is_unread(task) and isinstance(error := task.exception(), Reject):
                 call.fail(error)
         for pending in list(self._pending):
             _not_awaited(call, pending.name)
+
+
+def _is_unread(task: asyncio.Task[Any]) -> bool:
+    """Whether the task has an exception that nobody has read. asyncio has no public way to ask this."""
+    return getattr(task, "_log_traceback", False)
+
+
+def _is_in_task_group() -> bool:
+    """A task group shows only in the callback that it adds to its tasks."""
+    callbacks = getattr(asyncio.current_task(), "_callbacks", None) or ()
+    return any("TaskGroup." in getattr(each, "__qualname__", "") for each, _ in callbacks)
 
 
 def _not_awaited(call: StepCall, name: str) -> NoReturn:

@@ -102,7 +102,9 @@ class StepErrors(ErrorRule):
         for each in self._failed[:_DIAGNOSES_MAX]:
             if not isinstance(each.error, GiveBack | RetryLater):
                 record = _described(each) | ({"continued": True} if continued else {})
-                await each.call.write_diagnosis(prefixed(ATTEMPTS_PREFIX, each.name), record)
+                await call.within(each.call.round).write_diagnosis(
+                    prefixed(ATTEMPTS_PREFIX, each.name), record
+                )
         if isinstance(attempt.ending, StepRetry) or not isinstance(attempt.ending, Exception):
             attempt.ending = None
         return first.error if own is None else own
