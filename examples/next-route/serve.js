@@ -22,5 +22,6 @@ server.listen(Number(process.env.PORT ?? 3000), "127.0.0.1", () => {
   console.log(`POST to http://127.0.0.1:${server.address().port}/api/reports`);
 });
 
-await new Worker("reports", (item) => console.log(`making the report for ${item.payload.month}`)).run();
+const report = (item) => console.log(`making the report for ${item.payload.month}`);
+await new Worker("reports", report, { strict: "0.6" }).run();
 server.close();

@@ -4,6 +4,9 @@ import { Done, Split } from "./outputs.js";
 import { decode, readings } from "./payloads.js";
 import type { QueueOptions } from "./queues.js";
 import { checkRules, type StepRules, type Strictness } from "./strictness.js";
+import { UnknownArguments } from "./tasks/arguments.js";
+import { andThen } from "./tasks/schemas.js";
+import { Shape } from "./values/shape.js";
 import { describe, GiveBack, Reject, RetryLater } from "./verdicts.js";
 
 /** Does the work for an item. Returning completes the item, unless it returns a `Split`; throwing retries it. */
@@ -29,6 +32,8 @@ export class Route {
   declare readonly queueOptions?: QueueOptions;
   /** @internal The task has a schema for its result. */
   declare readonly checksResult?: boolean;
+  /** @internal The schema of `withSchema`. */
+  declare readonly shape?: Shape;
 
   constructor(
     readonly decode: (item: Item) => unknown,
@@ -61,11 +66,14 @@ export type JobHandlers<T = unknown> = JobHandler<T> | Route | Readonly<Record<s
 /** Runs around each handler. It must return or await `next()`. */
 export type Middleware = (item: Item, next: () => Promise<unknown>) => Promise<unknown>;
 
-/** Checks each payload before the handler gets it. An item that does not fit is rejected. */
+/**
+ * Checks each payload before the handler gets it. An item that does not fit is rejected. A worker with `strict: "0.6"`
+ * gives it back instead if it has steps, and also gives back an item with a field that the schema would drop.
+ */
 export function withSchema<T>(schema: Schema<T>, handler: JobHandler<T>): Route {
   const check = typeof schema === "function" ? schema : schema?.parse?.bind(schema);
   if (!check) throw new TypeError("a schema must be a function, or an object with a method parse");
-  return new Route(async (item) => {
+  const route = new Route(async (item) => {
     const [first, ...others] = readings(item);
     try {
       return await check(first);
@@ -74,6 +82,10 @@ export function withSchema<T>(schema: Schema<T>, handler: JobHandler<T>): Route 
       return check(others[0]);
     }
   }, handler as Handler<T>);
+  const validate = (input: unknown) => andThen(check(input), (value) => ({ value }));
+  return Object.assign(route, {
+    shape: new Shape({ schema: { "~standard": { version: 1, vendor: "querator", validate } } }),
+  });
 }
 
 /** Gives the handler each payload as it was stored, JSON or not. */
@@ -145,6 +157,10 @@ export class Router {
     const route = this.find(raw);
     if (!route) throw this.#noHandler(raw);
     const item = Object.assign(raw, { payload: await payloadOf(raw, route) }) as Item<never>;
+    if (route.shape && this.#rules.strict === "0.6") {
+      const unknown = await route.shape.unknownFields(decode(item), item.payload);
+      if (unknown.length > 0) throw new UnknownArguments(unknown);
+    }
     let returned: unknown;
     const from = async (index: number): Promise<unknown> => {
       const layer = this.#middleware[index];

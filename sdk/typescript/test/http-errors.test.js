@@ -1,9 +1,11 @@
 // What a worker logs and stores of the errors of real HTTP clients.
 import assert from "node:assert/strict";
+import { test } from "node:test";
 import { format } from "node:util";
 import axios from "axios";
 import { Reject } from "querator";
-import { listen, nodeTest, recorder, until } from "./support.js";
+import { listen, nodeTest, processWarnings, recorder, until } from "./support.js";
+import { deployable } from "./worlds.js";
 
 const TOKEN = "s3cr3t";
 const headers = { authorization: `Bearer ${TOKEN}` };
@@ -48,3 +50,58 @@ nodeTest("a custom logger gets the original error", async ({ client, queue, star
   await until(() => logger.find(/handler failed/).length > 0);
   assert.equal(logger.find(/handler failed/)[0].error.response.status, 402);
 });
+
+/** The failure that a handler sees, which must be the same in the first run and in each replay. */
+async function failureOf(work, options) {
+  const seen = [];
+  const { records } = await (
+    await deployable()
+  ).deploy(async (item) => {
+    await item.once("charge", work, { attempts: 2 }).catch((error) => error instanceof Reject && seen.push(error));
+    await item.pause("rest", 1000);
+  }, options);
+  for (const { failure, cause } of seen) assert.deepEqual([failure, cause], [seen[1].failure, undefined]);
+  assert.doesNotMatch(JSON.stringify(records), new RegExp(TOKEN));
+  return seen[0].failure;
+}
+
+test("a Reject describes the error of Axios", async (t) => {
+  const { charge } = await declining(t);
+  const expected = {
+    type: "AxiosError",
+    message: "Request failed with status code 402",
+    status: 402,
+    code: "ERR_BAD_REQUEST",
+  };
+  assert.deepEqual(await failureOf(charge), expected);
+  assert.deepEqual(await failureOf(() => charge().catch((error) => Promise.reject(new Reject(error)))), expected);
+  assert.deepEqual(await failureOf(charge, { failureBody: true }), { ...expected, body: '{"why":"funds"}' });
+});
+
+test("a Reject describes the errors and responses of fetch", async (t) => {
+  const [{ url }, broken] = [await declining(t), await listen(t, (call) => call.socket.destroy())];
+  const { type, code } = await failureOf(() => fetch(broken.url, { headers }));
+  assert.match(`${type} ${code}`, /^TypeError (UND_ERR_SOCKET|ECONNRESET)$/);
+  const declined = async () => Promise.reject(new Reject("declined", { cause: await fetch(url, { headers }) }));
+  const { status, body } = await failureOf(declined, { failureBody: true });
+  assert.deepEqual([status, body], [402, undefined]);
+});
+
+for (const [strict, state, warning] of [
+  [true, "completed", /continued after a step's error.*use strict: "0.6"/],
+  ["0.6", "dead", /tried to continue after the step 'charge' failed.*attempts and catch Reject/],
+]) {
+  test(`with strict: ${strict}, an order whose card was declined is not shipped`, async (t) => {
+    const [{ charge }, warnings] = [await declining(t), processWarnings(t)];
+    const ended = await (
+      await deployable({}, strict)
+    ).deploy(async (item) => {
+      const declined = await item.once("charge", charge).catch((error) => error.response?.status === 402);
+      await item.pause("rest", 1000);
+      if (!declined) await item.once("ship", () => true);
+    });
+    assert.deepEqual([ended.state, ended.records.ship], [state, undefined]);
+    assert.equal(warnings.filter((each) => warning.test(each)).length, 1);
+    assert.doesNotMatch(JSON.stringify(ended), new RegExp(TOKEN));
+  });
+}

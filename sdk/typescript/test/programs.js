@@ -24,7 +24,7 @@ export function generate(seed, kinds) {
 }
 
 /** Returns a handler that runs the program. `effects` gets each run of a step, and what the handler had seen before it. */
-function handlerOf(program, { Reject, Again }, effects, { retries }) {
+function handlerOf(program, { Reject, Again }, effects, { retries, strict }) {
   const runs = new Map();
   return async (item) => {
     const keyOf = (name) => item.stepKey?.(name).slice(item.origin.length) ?? `/${name}`;
@@ -39,10 +39,14 @@ function handlerOf(program, { Reject, Again }, effects, { retries }) {
       });
     // A crash can repeat a step whose error is not stored yet, but not once its fallback has run.
     const decline = (name, fallback) =>
-      item.once(name, () => {
-        if (!runs.has(keyOf(fallback))) throw new Declined("declined");
-        effects.push(`${keyOf(name)} paid again`);
-      });
+      item.once(
+        name,
+        () => {
+          if (!runs.has(keyOf(fallback))) throw new Declined("declined");
+          effects.push(`${keyOf(name)} paid again`);
+        },
+        ...(strict ? [{ attempts: 1 }] : []),
+      );
     const catching = (type, handle) => (error) => (error instanceof type ? handle(error) : Promise.reject(error));
     const block = async (statements, place, seen) => {
       for (const each of statements) seen = await statement(each, place, seen);
@@ -58,10 +62,16 @@ function handlerOf(program, { Reject, Again }, effects, { retries }) {
         case "reject":
           return step(name, seen, () => Promise.reject(new Reject("no"))).catch(catching(Reject, recover));
         case "fallback": {
+          if (strict) {
+            const pay = ({ failure }) => step(`${name}-bank`, failure.code).then(() => recover(failure));
+            return decline(name, `${name}-bank`).catch(catching(Reject, pay));
+          }
           const fallBack = (error) => step(`${name}-bank`, error.code).then(() => recover(error));
           return decline(name, `${name}-bank`).catch(catching(Declined, fallBack));
         }
         case "again":
+          // With 0.6, a step's error ends the attempt, so the second step must never run.
+          if (strict) return step(`flaky-${name}`, seen).catch(() => step(name, seen));
           return decline(name, name).catch(catching(Declined, () => step(name, seen)));
         case "attempts": {
           const failing = item.once(name, () => Promise.reject(new Declined("declined")), { attempts: 2 });
@@ -104,14 +114,14 @@ function handlerOf(program, { Reject, Again }, effects, { retries }) {
 }
 
 /** Runs a program as a plain function, without the SDK's steps. */
-async function runStraight(program, sdk) {
+async function runStraight(program, sdk, strict) {
   const effects = [];
   let prefix = "";
+  const reject = ({ message, code }) => Promise.reject(Object.assign(new sdk.Reject(), { failure: { message, code } }));
   const item = {
     origin: "",
     stepKey: (name) => `${prefix}/${name}`,
-    once: async (_, work, { attempts } = {}) =>
-      attempts ? work().catch(() => Promise.reject(new sdk.Reject())) : work(),
+    once: async (_, work, { attempts } = {}) => (attempts ? Promise.resolve().then(work).catch(reject) : work()),
     save: async () => {},
     saved: async (_, fallback) => fallback,
     pause: async () => false,
@@ -123,18 +133,22 @@ async function runStraight(program, sdk) {
       return returned instanceof sdk.Again ? this.loop(name, round, returned.state, number + 1) : returned;
     },
   };
-  await handlerOf(program, sdk, effects, { retries: false })(item);
+  await handlerOf(program, sdk, effects, { retries: false, strict })(item);
   return effects;
 }
 
-async function runInFake(program, sdk, options) {
+async function runInFake(program, sdk, options, strict) {
   const [fake, effects, awaited] = [new sdk.FakeQueue(), [], new Set()];
-  const handler = handlerOf(program, sdk, effects, { retries: true });
-  const worker = new sdk.Worker("q", {
-    "*": (item) =>
-      handler({ ...item, waitFor: (name, limit) => (limit ?? awaited.add(name)) && item.waitFor(name, limit) }),
-    part: ({ payload }) => effects.push(payload) && new sdk.Done(payload),
-  });
+  const handler = handlerOf(program, sdk, effects, { retries: true, strict });
+  const worker = new sdk.Worker(
+    "q",
+    {
+      "*": (item) =>
+        handler({ ...item, waitFor: (name, limit) => (limit ?? awaited.add(name)) && item.waitFor(name, limit) }),
+      part: ({ payload }) => effects.push(payload) && new sdk.Done(payload),
+    },
+    { strict },
+  );
   await fake.client.putQueue("q", { keepMs: 1000, maxAttempts: 100 });
   const { id } = await fake.client.produce("q", null);
   await fake.run(worker, options);
@@ -147,14 +161,14 @@ async function runInFake(program, sdk, options) {
 }
 
 /** Resolves to nothing if the job has the same effects as the plain function, or if it is refused for its cursor. */
-export async function violation(program, sdk, options) {
-  const expected = await runStraight(program, sdk);
+export async function violation(program, sdk, options, strict) {
+  const expected = await runStraight(program, sdk, strict);
   const hasCursor = program.some(({ kind }) => kind === "cursor");
   const {
     state,
     error,
     effects = [],
-  } = await runInFake(program, sdk, options).catch((thrown) => ({ error: thrown.stack }));
+  } = await runInFake(program, sdk, options, strict).catch((thrown) => ({ error: thrown.stack }));
   const [missing, extra] = [without(expected, effects), without(effects, expected)];
   const isRefused = hasCursor && /'cursor\d+-charge' is used twice|a replay differs.*cursor\d+-charge/.test(error);
   const isRight = extra.length === 0 && (state === "completed" ? missing.length === 0 : isRefused);

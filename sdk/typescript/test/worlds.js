@@ -8,9 +8,9 @@ import { nodeTest, until } from "./support.js";
 const SETTINGS = { keepMs: 600_000, retryDelayMs: 1, maxAttempts: 3 };
 
 /** `serve` starts a worker, `reaches` waits for a state of a job, and `result` waits for its result. */
-export function taskTest(name, body) {
+export function taskTest(name, body, strict) {
   nodeTest(name, async ({ client, queue: deadQueue, newQueue }) => {
-    const tasks = new Tasks(await newQueue({ ...SETTINGS, deadQueue }), { client });
+    const tasks = new Tasks(await newQueue({ ...SETTINGS, deadQueue }), { client, strict });
     const [workers, warnings] = [[], []];
     const logger = { warn: (message) => warnings.push(message) };
     const serve = (...handlers) => {
@@ -27,8 +27,8 @@ export function taskTest(name, body) {
   });
 }
 
-export function bothTest(name, body) {
-  taskTest(`${name} (node)`, body);
+export function bothTest(name, body, strict) {
+  taskTest(`${name} (node)`, body, strict);
   test(`${name} (fake)`, () => {
     const fake = new FakeQueue({ strict: true });
     const { client } = fake;
@@ -41,7 +41,7 @@ export function bothTest(name, body) {
     const result = (job) => fake.run(worker).then(() => job.result());
     return body({
       client,
-      tasks: new Tasks("shop", { ...SETTINGS, client }),
+      tasks: new Tasks("shop", { ...SETTINGS, client, strict }),
       deadQueue: "shop-dead",
       serve,
       reaches,
@@ -60,4 +60,25 @@ export async function simulate(handler, options, fake = new FakeQueue()) {
   const { id } = await fake.client.produce("q", null);
   await fake.run(new Worker("q", handler), options);
   return fake.client.status("q", id);
+}
+
+/** A `bothTest` whose tasks have the strictness of 0.6. */
+export function strictTest(name, body) {
+  bothTest(name, body, "0.6");
+}
+
+/** One job of a task in a fake. Each call of `deploy` runs it with other code, and resolves to its status and records. */
+export async function deployable(payload = {}, strict = "0.6") {
+  const fake = new FakeQueue();
+  const define = (options) => new Tasks("q", { ...SETTINGS, client: fake.client, strict }).task("job", options);
+  const job = await define().enqueue(payload);
+  const deploy = async (work, options, workerOptions) => {
+    const handler = define(options).handler((_, item) => work(item));
+    await fake.run(new TaskWorker([handler], workerOptions), { compareReplays: true });
+    const records = Object.fromEntries(
+      (await fake.client.checkpoints("q", job.id)).map(({ name, value }) => [name, value]),
+    );
+    return { ...(await job.status()), records, unreadable: records["querator:unreadable"]?.reason };
+  };
+  return { job, deploy };
 }

@@ -9,6 +9,7 @@ import type { Recording } from "./recording.js";
 export const WAITS = ["waiting_for_parts", "waiting_for_signal", "sleeping"];
 const DEATHS = ["attempts", "expired", "rejected"];
 const EXPIRE_TIMEOUT_DEFAULT = "720h";
+const DURATIONS = { expire_timeout: EXPIRE_TIMEOUT_DEFAULT, retry_delay: "1s", retry_delay_max: "1h" };
 
 /** A job of a `FakeQueue`. Its id never changes. */
 export class FakeJob {
@@ -178,13 +179,13 @@ export class FakeStore {
   }
 
   /** The queue's settings, with the defaults of `queues.put`. */
-  settings(queue_name: string): messages.QueueInfo {
+  settings(queue_name: string): messages.QueueInfo & typeof DURATIONS {
     const { dead_queue = `${queue_name}-dead`, ...given } = this.queues.get(queue_name) ?? {};
     return {
       queue_name,
       dead_queue,
       max_attempts: dead_queue ? 10 : 0,
-      expire_timeout: EXPIRE_TIMEOUT_DEFAULT,
+      ...DURATIONS,
       ...given,
     };
   }

@@ -198,7 +198,7 @@ export class FakeRunner {
 
   #fail(job: FakeJob, { action, error, delayMs }: Verdict): void {
     const { now } = this.store;
-    const { dead_queue: deadQueue, retry_delay = "1s", retry_delay_max = "1h" } = this.store.settings(job.queue);
+    const { dead_queue: deadQueue, retry_delay, retry_delay_max } = this.store.settings(job.queue);
     job.error = error;
     job.failures = [...job.failures.slice(-9), { attempt: job.attempts, at: new Date(now).toISOString(), error }];
     if (action === "reject") return job.end({ reason: "rejected", deadQueue }, now);

@@ -4,13 +4,14 @@ import { Job } from "../tasks/job.js";
 import { andThen, misfitText, orElse } from "../tasks/schemas.js";
 import { changesIn, checkWritable, firstUnrestored } from "../values/changes.js";
 import { unknownText, type Reading, type Shape } from "../values/shape.js";
+import { attempt, describe } from "../verdicts.js";
 import type { StepContext } from "./context.js";
 import { Unreadable } from "./endings.js";
 import { writeStepValue } from "./values.js";
 
 /**
  * Writes and reads the values of a handler's steps and loops. A new value that would change rejects the job, and a stored
- * value that does not fit gives it back. A method is asynchronous only if the schema is.
+ * value that does not fit gives it back.
  */
 export class CheckedValues {
   constructor(private readonly context: StepContext) {}
@@ -22,6 +23,22 @@ export class CheckedValues {
         throw this.context.records.unstorable(name, cause);
       },
     );
+  }
+
+  /**
+   * Like `encode`, but a value that its schema cannot read is returned with the problem. The step has had its effect, so it
+   * is stored before the job is rejected. Only a corrected schema lets a replay continue.
+   */
+  async encodeOutcome(name: string, value: unknown, shape: Shape): Promise<{ value: string; misfit?: string }> {
+    const { records, leased } = this.context;
+    try {
+      return { value: await this.#encode(name, value, shape) };
+    } catch (cause) {
+      const text = shape.schema && attempt(() => writeStepValue(value, Boolean(leased.can_loop)));
+      const fits = async () => (await shape.read(records.decode({ name, value: text }))).unknown.length === 0;
+      if (!text || (await fits().catch(() => false))) throw records.unstorable(name, cause);
+      return { value: text, misfit: describe(cause) };
+    }
   }
 
   /** Returns what the handler gets. `subject` names the value in the reason for giving the job back. */

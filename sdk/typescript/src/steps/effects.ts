@@ -2,7 +2,6 @@ import type { StepOptions, ValueOptions } from "../checkpoints.js";
 import { Cancelled } from "../items.js";
 import type { Checkpoint } from "../messages.js";
 import { checkOptions } from "../options.js";
-import { andThen } from "../tasks/schemas.js";
 import { Shape, VALUE_OPTIONS } from "../values/shape.js";
 import { Reject } from "../verdicts.js";
 import type { StepContext } from "./context.js";
@@ -12,7 +11,7 @@ import { attemptsAddress, type AttemptsRecord, type StepCall } from "./error-rul
 const ONCE_OPTIONS = { attempts: true, ...VALUE_OPTIONS } as const;
 
 type Work = () => unknown;
-type Outcome = Pick<Checkpoint, "value" | "rejected">;
+type Outcome = Pick<Checkpoint, "value" | "rejected"> & { misfit?: string };
 
 /** Runs the work of steps and stores its outcomes: `once`, `save` and `saved`. */
 export class Effects {
@@ -60,8 +59,12 @@ export class Effects {
     this.context.errors.tracker?.note("running");
     this.#executing++;
     try {
-      const outcome = await this.#outcome(call, work, shape, attempts);
-      return await this.context.records.write({ ...call.scope.address(call.name), ...outcome });
+      const { misfit, ...outcome } = await this.#outcome(call, work, shape, attempts);
+      const stored = await this.context.records.write({ ...call.scope.address(call.name), ...outcome });
+      if (misfit === undefined) return stored;
+      throw this.context.branches.reject(
+        `the step '${call.name}' has run, but its value does not fit (${misfit}); correct the schema, and resume the job`,
+      );
     } finally {
       this.#executing--;
     }
@@ -121,7 +124,7 @@ export class Effects {
       return { value: await errors.stepFailed(call, thrown, attempts), rejected: true };
     }
     this.#checkNotInterrupted(call.name);
-    return andThen(values.encode(call.name, value, shape), (text) => ({ value: text }));
+    return values.encodeOutcome(call.name, value, shape);
   }
 
   /** A worker can crash between the record of a step's last error and the step's outcome. */

@@ -33,17 +33,21 @@ export class Loops {
     const { branches, records, values, awaits } = this.context;
     const shapes = loopShapes(options);
     let stored = await branches.start<Checkpoint>(() => this.#begin(name, body, initial, shapes.state));
+    let carried: Fields | undefined;
     try {
       while (!stored.finished) {
         const scope = new Scope({ loop: name, number: stored.round! });
-        const { state, carried } = await this.#read(name, stored, shapes.state);
+        const { state, added } = await this.#read(name, stored, shapes.state);
         const returned = await branches.runRound(scope, () => body(state as never));
         await awaits.finish(scope);
         while (scope.running.size > 0) await Promise.all(scope.running);
         scope.ended = true;
+        carried = added && (returned instanceof Again || isState(returned, state, options)) ? added : undefined;
         stored = await branches.start(() => this.#advance(scope, returned, shapes, carried));
       }
-      return await values.restore(`the loop '${name}'`, records.decode(stored), shapes.result);
+      const result = records.decode(stored);
+      if (options.resultSchema && isPlainObject(result)) for (const field in carried) delete result[field];
+      return await values.restore(`the loop '${name}'`, result, shapes.result);
     } finally {
       this.running = undefined;
     }
@@ -74,13 +78,13 @@ export class Loops {
   }
 
   /** Newer code may have added fields to the state. Those at its top are carried over to the next round. */
-  async #read(name: string, stored: Checkpoint, shape: Shape): Promise<{ state: unknown; carried?: Fields }> {
+  async #read(name: string, stored: Checkpoint, shape: Shape): Promise<{ state: unknown; added?: Fields }> {
     const { records, values } = this.context;
     const [subject, json] = [`the loop '${name}'`, records.decode(stored)];
     const { value, unknown } = await values.read(subject, json, shape);
     if (unknown.length === 0) return { state: value };
     const added = isPlainObject(json) ? unknown.filter((field) => Object.hasOwn(json, field)) : [];
-    const carried = Object.fromEntries(added.map((field) => [field, (json as Fields)[field]]));
+    const fields = Object.fromEntries(added.map((field) => [field, (json as Fields)[field]]));
     // A field that has appeared while another is absent may have been renamed, and its value must not be reset.
     const [absent] =
       this.context.isCurrent && added[0]
@@ -88,7 +92,7 @@ export class Loops {
         : [];
     if (absent) throw values.unreadable(subject, `${unknownText(added)}, and ${absent} is missing`);
     for (const field of added) delete (json as Fields)[field];
-    return { state: await values.restore(subject, json, shape), carried };
+    return { state: await values.restore(subject, json, shape), added: fields };
   }
 
   async #advance(scope: Scope, returned: unknown, shapes: Shapes, carried?: Fields): Promise<Checkpoint> {
@@ -98,7 +102,7 @@ export class Loops {
     let value = await (finished
       ? values.encode(loop, returned, shapes.result)
       : values.encode(loop, returned.state, shapes.state));
-    const state = carried && !finished && records.decode({ name: loop, value });
+    const state = carried && records.decode({ name: loop, value });
     if (isPlainObject(state)) value = await values.encode(loop, { ...carried, ...state }, new Shape());
     await errors.tracker?.afterRound(scope);
     await this.context.prepare(loop);
@@ -107,4 +111,10 @@ export class Loops {
     errors.tracker?.note("round-finished");
     return stored;
   }
+}
+
+/** Whether a loop has ended with its state as its result. */
+function isState(result: unknown, state: unknown, { schema, resultSchema }: LoopOptions): boolean {
+  if (resultSchema) return resultSchema === schema;
+  return isPlainObject(result) && isPlainObject(state) && Object.keys(state).every((field) => field in result);
 }

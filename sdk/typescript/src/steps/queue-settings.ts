@@ -25,10 +25,11 @@ export class QueueSettings {
   async backOff(): Promise<BackOff> {
     if (this.route?.limits?.backOff) return this.route.limits.backOff;
     const info = await this.#info();
-    // As on a node, a back-off without a limit grows up to the expiry.
-    const longest = info?.retry_delay_max ?? (info?.retry_delay && info.expire_timeout);
+    // As on a node, a queue without these settings retries at once, and a back-off grows up to the expiry.
+    const first = info?.retry_delay ?? (info?.expire_timeout && "0s");
+    const longest = info?.retry_delay_max ?? info?.expire_timeout;
     return {
-      firstMs: this.#ms(info?.retry_delay, "retryDelayMs"),
+      firstMs: this.#ms(first, "retryDelayMs"),
       longestMs: Math.min(this.#ms(longest, "retryDelayMaxMs"), YEAR_MS),
       factor: info?.retry_factor,
     };

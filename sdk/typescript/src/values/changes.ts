@@ -88,7 +88,8 @@ export function problemText(place: string, why: string, remedy: string): string 
 export function difference(sent: unknown, arrived: unknown, seen = new Set<unknown>()): Path | undefined {
   if (sent === arrived || seen.has(sent)) return undefined;
   if (!isObject(sent) || !isObject(arrived)) return [];
-  if (memberOf(sent) && sent.constructor?.name !== arrived.constructor?.name) return [];
+  const member = memberOf(sent);
+  if (member && (member !== memberOf(arrived) || sent.constructor?.name !== arrived.constructor?.name)) return [];
   if (typeof sent.toJSON === "function") {
     const text = attempt(() => JSON.stringify(sent));
     if (text !== attempt(() => JSON.stringify(arrived))) return [];

@@ -98,3 +98,34 @@ withSchema(Number, (item) => item.pause("rest", item.payload));
 // Handlers that know only `Item` still fit.
 const wrap = (handler: Handler<number>) => (item: Item<number>) => handler(item);
 new Worker("numbers", wrap(String));
+
+const Quote = z.object({ at: z.coerce.date(), rounds: z.number().default(0) });
+type Quote = z.infer<typeof Quote>;
+const quoting = new Tasks("quotes", { strict: "0.6" }).task("quote", { retired: ["coupon"], failureBody: true });
+quoting.handler(async (_, item) => {
+  const quote = await item.once("quote", () => ({ at: new Date() }), { schema: Quote, attempts: 2, retired: ["old"] });
+  has<Quote>()(quote);
+  const saved = await item.saved("last", null, { schema: Quote });
+  has<Quote | null>()(saved);
+  const time = await item.loop(
+    "poll",
+    (state) => (state.rounds ? state.at.getTime() : new Again({ ...state, rounds: 1 })),
+    quote,
+    { schema: Quote },
+  );
+  has<number>()(time);
+  has<Quote>()(await item.loop("last", (state) => state, quote, { schema: Quote, resultSchema: Quote }));
+  const Flags = z.object({ done: z.boolean(), note: z.string().optional() });
+  const note = await item.loop(
+    "flags",
+    (state) => state.note ?? new Again({ done: true }),
+    { done: false },
+    { schema: Flags },
+  );
+  has<string>()(note);
+});
+quoting.onFailure((failed) => has<Quote | null>()(failed.saved("quote", null, { schema: Quote })));
+has<number | undefined>()(new Reject().failure?.status);
+new Worker("plain", { strict: "0.6", inTransaction: () => false });
+// @ts-expect-error -- an unknown version
+new Tasks("quotes", { strict: "0.7" });

@@ -95,7 +95,10 @@ function isJsonKind(value: unknown): boolean {
 export function copyError(stored: StoredError): unknown {
   if ("thrown" in stored) return stored.thrown;
   const copy = new Error(stored.message, stored.cause && { cause: copyError(stored.cause) });
-  for (const [name, value] of Object.entries(stored.attributes)) {
+  // Version 0.5.0 has stored the status of an Axios error, but not that of its response.
+  const { isAxiosError, status } = stored.attributes;
+  const attributes = isAxiosError && status ? { response: { status }, ...stored.attributes } : stored.attributes;
+  for (const [name, value] of Object.entries(attributes)) {
     Object.defineProperty(copy, name, { value, enumerable: name !== "name", writable: true, configurable: true });
   }
   if (stored.lineage) restoreClass(copy, stored.lineage);
