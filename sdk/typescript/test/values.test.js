@@ -93,6 +93,7 @@ test("a schema must restore the whole value", async () => {
     [new Order(), z.object({ state: z.string() }), /the Order loses its member 'isPaid'/],
     [new Wallet(5), z.any().transform(() => new Wallet(0)), /cents would not arrive/],
     [{ id: 1, note: "a" }, z.object({ id: z.number() }), /note would not arrive.*the schema drops it/],
+    [{ paidAt: null }, z.object({ paidAt: z.coerce.date() }), /paidAt would not arrive.*make it nullable/],
     [{ id: "1" }, z.object({ id: z.number() }), /is invalid; id/],
   ]) {
     const step = define().handler((_, item) => item.once("a", () => value, { schema }).catch(String));

@@ -1,4 +1,5 @@
 // A value arrives as it was sent, or is refused with the path of the part that would change.
+import { types } from "node:util";
 import { writeJson } from "../json.js";
 import type { Strictness } from "../strictness.js";
 import { attempt } from "../verdicts.js";
@@ -76,6 +77,17 @@ export function firstUnrestored(changes: Change[], output?: unknown): string | u
     if (!inner) continue;
     const reason = inner.length > 0 ? "the schema restores another value" : why;
     return problemText(pathText([...path, ...inner]), reason, `${CONVERT}, or restore it with a schema`);
+  }
+  return undefined;
+}
+
+/** The path of the first null that a coercing schema has turned into the year 1970 or the text "null". */
+export function coercedNull(json: unknown, output: unknown): Path | undefined {
+  if (json === null) return output === "null" || (types.isDate(output) && output.getTime() === 0) ? [] : undefined;
+  if (json === output || !isObject(json) || !isObject(output)) return undefined;
+  for (const key of Array.isArray(json) ? json.keys() : Object.keys(json)) {
+    const inner = typeof json[key] === "object" && coercedNull(json[key], output[key]);
+    if (inner) return [key, ...inner];
   }
   return undefined;
 }

@@ -1,7 +1,7 @@
 import type { ValueOptions } from "../checkpoints.js";
 import { andThen, validate, type StandardSchema } from "../tasks/schemas.js";
-import { firstUnrestored, problemText, type Change } from "./changes.js";
-import { isPlainObject } from "./objects.js";
+import { coercedNull, firstUnrestored, problemText, type Change } from "./changes.js";
+import { isPlainObject, pathText } from "./objects.js";
 import { hasEffect, missingFields, unreadFields } from "./unknown-fields.js";
 
 export const VALUE_OPTIONS = { schema: true, retired: true } as const;
@@ -46,9 +46,11 @@ export class Shape<T = unknown> {
 
   read(json: unknown): Reading<T> | Promise<Reading<T>> {
     const input = this.withoutRetired(json);
-    return andThen(this.validate(input), (value) =>
-      andThen(this.unknownFields(input, value), (unknown) => ({ value, unknown })),
-    );
+    return andThen(this.validate(input), (value) => {
+      const path = coercedNull(input, value);
+      if (path) throw new TypeError(problemText(pathText(path), "the schema coerces its null", "make it nullable"));
+      return andThen(this.unknownFields(input, value), (unknown) => ({ value, unknown }));
+    });
   }
 
   /** Describes what a reader of `json` would not get as it was sent. Throws if the value does not fit. */
