@@ -786,7 +786,7 @@
         <maven.test.redirectTestOutputToFile>false</maven.test.redirectTestOutputToFile>
       </properties>
     </profile>
-    <!-- All tests that need no Docker, including the slow ones and the measurements. -->
+    <!-- All tests that need no Docker, including the long ones and the measurements. -->
     <profile>
       <id>long</id>
       <properties>

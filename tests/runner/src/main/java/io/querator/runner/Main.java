@@ -11,7 +11,7 @@ public final class Main {
   private static final String USAGE =
       """
       bin/test                 the core tests, which need only a JDK and Maven
-      bin/test AREA|CLASS...   all tests of those areas or classes, including the long ones
+      bin/test AREA|CLASS...   the tests of those areas or classes, including the long ones
       bin/test ci              the linters, and the tests that CI runs after the core
       bin/test all             every test; this takes hours, and needs root and Docker
 
@@ -78,8 +78,7 @@ public final class Main {
             new Thread(
                 () -> ProcessHandle.current().descendants().forEach(ProcessHandle::destroy)));
     Run run = new Run(ROOT, plan, Main::start, System.out);
-    run.prepare(
-        plan.isThorough() ? sourceFingerprint() + properties + plan.classes() : "", despiteChanges);
+    run.prepare(plan.isThorough() ? sourceFingerprint() + properties : "", despiteChanges);
     boolean passed = run.execute(properties);
     if (plan.isCore()) {
       System.out.println(

@@ -16,6 +16,7 @@ import java.util.stream.Stream;
 
 /// What one call of `bin/test` runs.
 ///
+/// @param name the directory of its results
 /// @param classes the selected classes; empty for the core tests, which Maven selects by their tags
 /// @param checks the selected compatibility checks; empty for all of them
 /// @param programs what the tests use besides the JDK and Maven
@@ -25,6 +26,7 @@ record Plan(
     List<TestClass> classes,
     List<String> checks,
     List<String> programs) {
+  private static final int NAME_LENGTH_MAX = 80;
 
   /// Returns the plan for the words on the command line, which [Main] describes.
   ///
@@ -74,8 +76,12 @@ record Plan(
     if (!checks.isEmpty()) {
       stages.add(Stage.COMPATIBILITY);
     }
+    String name = String.join("-", words);
+    if (name.length() > NAME_LENGTH_MAX) {
+      name = words.getFirst() + "-" + Integer.toHexString(name.hashCode());
+    }
     return new Plan(
-        "selection", stages, List.copyOf(classes), List.copyOf(checks), programs(used.stream()));
+        name, stages, List.copyOf(classes), List.copyOf(checks), programs(used.stream()));
   }
 
   private static List<String> programs(Stream<Area> areas) {

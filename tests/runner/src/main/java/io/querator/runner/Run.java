@@ -9,6 +9,7 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
+import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /// Runs the stages of a plan, and keeps their logs and reports in `target/tests/PLAN`.
@@ -20,6 +21,10 @@ final class Run {
   interface Launcher {
     Process start(List<String> command) throws IOException;
   }
+
+  private static final String PASSED = "passed";
+  private static final Pattern FAILED_TESTS =
+      Pattern.compile("Tests run: .*(Failures|Errors): [1-9]");
 
   private final Path root;
   private final Plan plan;
@@ -49,6 +54,11 @@ final class Run {
         && Files.exists(unfinished)
         && (despiteChanges || Files.readString(unfinished).equals(fingerprint))) {
       out.println("Resuming the last run. To start again, delete " + root.relativize(folder) + ".");
+      if (!Files.readString(unfinished).equals(fingerprint)) {
+        // The regular stage builds the changed sources for the later stages.
+        Files.deleteIfExists(folder.resolve(Stage.REGULAR.label(), PASSED));
+        Files.writeString(unfinished, fingerprint);
+      }
       return;
     }
     if (Files.exists(folder)) {
@@ -87,11 +97,8 @@ final class Run {
     List<TestClass> open = open(stage, results(reports));
     List<String> options = new ArrayList<>(mavenOptions);
     options.add("-Dtest.reports=" + reports);
-    // The marker holds the selection, because a resumed run can select more than the last one.
-    Path passed = reports.resolve("passed");
-    String selection = plan.classes() + " " + plan.checks();
-    if ((Files.exists(passed) && Files.readString(passed).equals(selection))
-        || (open.isEmpty() && Stage.TAGGED.contains(stage))) {
+    Path passed = reports.resolve(PASSED);
+    if (Files.exists(passed) || (open.isEmpty() && Stage.TAGGED.contains(stage))) {
       return;
     }
 
@@ -110,16 +117,20 @@ final class Run {
     int status = process.waitFor();
     if (status != 0) {
       report.add(Failure.ofCommand(stage, status, log));
-    } else if (isComplete(stage, results(reports))) {
-      Files.writeString(passed, selection);
+      return;
     }
-  }
-
-  private boolean isComplete(Stage stage, Map<String, ClassResult> results) {
-    return results.values().stream().allMatch(ClassResult::hasPassed)
-        && plan.classes().stream()
-            .filter(stage::mustRun)
-            .allMatch(test -> results.containsKey(test.name()));
+    Map<String, ClassResult> results = results(reports);
+    if (!results.values().stream().allMatch(ClassResult::hasPassed)) {
+      return;
+    }
+    // Maven is told to continue after failed tests, so its exit status does not show them.
+    if (FAILED_TESTS.matcher(Files.readString(log)).find()) {
+      report.add(Failure.of("tests that are in no report", "see " + root.relativize(log)));
+    } else if (open.stream()
+        .filter(stage::mustRun)
+        .allMatch(test -> results.containsKey(test.name()))) {
+      Files.createFile(passed);
+    }
   }
 
   /// Returns the stage's classes that have not passed yet. A class with nested classes runs again

@@ -71,6 +71,9 @@ final class RunTest {
     assertThat(started).containsExactly("regular/AIT");
 
     run("v2", false);
+    assertThat(started).containsExactly("regular/AIT");
+
+    run("v3", false);
     assertThat(started).hasSize(3);
   }
 
@@ -129,6 +132,13 @@ final class RunTest {
     assertThat(run("v1", false)).isFalse();
 
     assertThat(output).contains("with status 1", "cannot find symbol");
+  }
+
+  @Test
+  void failsIfMavenCountsAFailureThatNoReportHas() throws Exception {
+    script = "echo '[ERROR] Tests run: 2, Failures: 0, Errors: 1, Skipped: 0'";
+
+    assertThat(run("v1", false)).isFalse();
   }
 
   @Test

@@ -13,10 +13,8 @@ import java.util.List;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 
 /// Measures what the pages cost with many queues on three nodes, and prints it.
-@EnabledIfSystemProperty(named = DashboardCostIT.QUEUES, matches = "\\d+")
 @Tag("measurement")
 class DashboardCostIT {
   static final String QUEUES = "querator.dashboard.queues";
