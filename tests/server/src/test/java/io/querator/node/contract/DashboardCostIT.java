@@ -17,7 +17,7 @@ import org.junit.jupiter.api.Test;
 /// Measures what the pages cost with many queues on three nodes, and prints it.
 @Tag("measurement")
 class DashboardCostIT {
-  static final String QUEUES = "querator.dashboard.queues";
+  private static final String QUEUES = "querator.dashboard.queues";
 
   private static final int DRAWINGS = 11;
   private static final int CALLS = 100;
