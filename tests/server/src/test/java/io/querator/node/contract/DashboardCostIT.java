@@ -71,7 +71,7 @@ class DashboardCostIT {
 
   private static void fill(ApiClient api) {
     List<TestQueue> queues = new ArrayList<>();
-    for (int i = 0; i < Integer.parseInt(System.getProperty(QUEUES)); i++) {
+    for (int i = 0; i < Integer.getInteger(QUEUES, 1000); i++) {
       queues.add(TestQueue.create(api, "q" + i, info -> info));
     }
     queues.forEach(queue -> queue.produceKinds(10));
