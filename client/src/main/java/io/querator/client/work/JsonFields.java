@@ -161,11 +161,9 @@ final class JsonFields {
         .stream().filter(name -> !stored.has(name)).findFirst();
   }
 
-  /// Returns an object with only these fields, or empty if `json` is not an object.
+  /// Returns the object `json` with only these fields.
   static String select(String json, List<String> names) {
-    return tree(json) instanceof ObjectNode object
-        ? Json.text(object.retain(Set.copyOf(names)))
-        : "";
+    return Json.text(((ObjectNode) tree(json)).retain(Set.copyOf(names)));
   }
 
   /// Appends the fields of `carried` that the object `json` lacks, and leaves its own text

@@ -101,7 +101,7 @@ final class Loops {
     Unreadable unreadable = attempt.workflow().unreadable();
     List<String> names = new ArrayList<>();
     for (List<String> path : state.unknown()) {
-      if (path.size() == 1) {
+      if (path.size() == 1 && stored.getValue().startsWith("{")) {
         names.add(path.get(0));
       } else {
         unreadable.reportUnknown(what, String.join(".", path));
