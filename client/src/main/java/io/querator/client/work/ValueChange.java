@@ -5,6 +5,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import java.time.ZoneId;
 import java.util.Collection;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.regex.Pattern;
 /// The first part of a value that would not arrive as it was sent. The same check serves payloads,
@@ -31,7 +32,9 @@ record ValueChange(String path, String why) {
 
   static @Nullable ValueChange inJson(String root, Object sent, byte[] json, Class<?> type) {
     try {
-      return between(root, sent, Json.decode(json, type));
+      Optional<Object> copy =
+          type.isInstance(sent) && type.isRecord() ? FlatRecords.copy(sent) : Optional.empty();
+      return between(root, sent, copy.isPresent() ? copy.get() : Json.decode(json, type));
     } catch (RuntimeException | AssertionError e) {
       return unreadable(root, e, new String(json, UTF_8));
     }

@@ -67,6 +67,12 @@ final class StrictValuesTest extends WorkflowFixture {
 
   record Demanding(@JsonProperty(required = true) int count) {}
 
+  record Cents(int amount) {
+    Cents {
+      amount *= 100;
+    }
+  }
+
   record Aliased(String sku, @JsonAlias("coupon") int voucher) {}
 
   record Numbered(int sku, int coupon) {}
@@ -334,5 +340,21 @@ final class StrictValuesTest extends WorkflowFixture {
     });
 
     assertRejected("declined", "card");
+  }
+
+  @Test
+  void erasesNoFieldOfTheElementsOfAState() {
+    deployLoop(Line[].class, new Line[] {new Line("secret", 5)});
+    job.signal("go", true);
+
+    deployLoop(Sku[].class, new Sku[0]);
+
+    assertGivenBack("'coupon' is unknown");
+  }
+
+  @Test
+  void refusesARecordWhoseConstructorChangesItAgain() {
+    assertThatThrownBy(() -> tasks.enqueue(QUEUE.task("pay", Cents.class), new Cents(5)))
+        .hasMessageContaining("payload.amount would not arrive");
   }
 }
