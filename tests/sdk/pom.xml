@@ -12,6 +12,13 @@
   <artifactId>querator-sdk-tests</artifactId>
   <name>Querator :: tests/sdk</name>
 
+  <properties>
+    <hibernate.version>7.4.17.Final</hibernate.version>
+    <lombok.version>1.18.48</lombok.version>
+    <oldest-jackson.version>3.1.3</oldest-jackson.version>
+    <spring.version>7.1.0</spring.version>
+  </properties>
+
   <dependencies>
     <!-- Only for the order: leases of seconds must not share the processors with other modules' tests. -->
     <dependency>
@@ -56,10 +63,76 @@
       <version>${opentelemetry-proto.version}</version>
       <scope>test</scope>
     </dependency>
+    <!-- For JavaLibrariesIT. -->
+    <dependency>
+      <groupId>org.springframework</groupId>
+      <artifactId>spring-context</artifactId>
+      <version>${spring.version}</version>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>org.springframework</groupId>
+      <artifactId>spring-orm</artifactId>
+      <version>${spring.version}</version>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>org.springframework</groupId>
+      <artifactId>spring-web</artifactId>
+      <version>${spring.version}</version>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>org.hibernate.orm</groupId>
+      <artifactId>hibernate-core</artifactId>
+      <version>${hibernate.version}</version>
+      <scope>test</scope>
+    </dependency>
   </dependencies>
 
   <build>
     <plugins>
+      <plugin>
+        <groupId>org.apache.maven.plugins</groupId>
+        <artifactId>maven-dependency-plugin</artifactId>
+        <executions>
+          <execution>
+            <id>libraries</id>
+            <phase>none</phase>
+          </execution>
+          <!-- JavaValuesIT gives these to its own programs. -->
+          <execution>
+            <id>program-libraries</id>
+            <goals>
+              <goal>copy</goal>
+            </goals>
+            <phase>generate-test-resources</phase>
+            <configuration>
+              <stripVersion>true</stripVersion>
+              <artifactItems>
+                <artifactItem>
+                  <groupId>org.projectlombok</groupId>
+                  <artifactId>lombok</artifactId>
+                  <version>${lombok.version}</version>
+                  <outputDirectory>${project.build.directory}/lombok</outputDirectory>
+                </artifactItem>
+                <artifactItem>
+                  <groupId>tools.jackson.core</groupId>
+                  <artifactId>jackson-core</artifactId>
+                  <version>${oldest-jackson.version}</version>
+                  <outputDirectory>${project.build.directory}/oldest-jackson</outputDirectory>
+                </artifactItem>
+                <artifactItem>
+                  <groupId>tools.jackson.core</groupId>
+                  <artifactId>jackson-databind</artifactId>
+                  <version>${oldest-jackson.version}</version>
+                  <outputDirectory>${project.build.directory}/oldest-jackson</outputDirectory>
+                </artifactItem>
+              </artifactItems>
+            </configuration>
+          </execution>
+        </executions>
+      </plugin>
       <plugin>
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-failsafe-plugin</artifactId>

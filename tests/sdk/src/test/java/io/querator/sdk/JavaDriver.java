@@ -11,6 +11,7 @@ import io.querator.client.work.NewItem;
 import io.querator.client.work.Producer;
 import io.querator.client.work.Reject;
 import io.querator.client.work.RetryLater;
+import io.querator.client.work.Strictness;
 import io.querator.client.work.Worker;
 import java.net.InetSocketAddress;
 import java.net.URI;
@@ -63,6 +64,9 @@ final class JavaDriver {
 
   private static Worker.Builder builder(QueratorClient client, String queue) {
     Worker.Builder builder = Worker.builder(client, queue);
+    if (Boolean.getBoolean("driver.strict")) {
+      builder.strict(Strictness.V0_6);
+    }
     String port = System.getenv("DRIVER_HEALTH_PORT");
     return port == null
         ? builder

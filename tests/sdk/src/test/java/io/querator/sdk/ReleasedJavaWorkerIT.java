@@ -32,11 +32,55 @@ final class ReleasedJavaWorkerIT {
   };
 
   @Test
+  void sharesWorkflowsBetween050AndTheStrictnessOf06(Nodes nodes) throws Exception {
+    TestQueue queue = nodes.queue(Duration.ofHours(1), 1).keeping(3);
+    Submitted upgraded = queue.submit(Job.scripted("upgraded", SAGA));
+    Submitted caught = queue.submit(Job.scripted("caught", "fallback:card:bank", "wait:go"));
+    List<String> steps = new ArrayList<>();
+    try (Driver old = releasedWorker(queue, "0.5.0")) {
+      awaitGo(upgraded);
+      awaitGo(caught);
+      old.stop();
+      steps.addAll(old.after("ran"));
+    }
+
+    Submitted downgraded = queue.submit(Job.scripted("downgraded", SAGA));
+    Submitted limited = queue.submit(Job.scripted("limited", "attempts:card:5", "wait:go"));
+    List<String> strict = new ArrayList<>(Sdk.JAVA.driver());
+    strict.add(strict.indexOf("-cp"), "-Ddriver.strict=true");
+    try (Driver current = queue.with(Sdk.JAVA).worker(strict)) {
+      finish(upgraded);
+      finish(caught);
+      awaitGo(downgraded);
+      awaitGo(limited);
+      try (Driver old = releasedWorker(queue, "0.5.0")) {
+        IntStream.range(0, 4)
+            .mapToObj(n -> queue.submit(Job.scripted("shared" + n, SAGA)))
+            .toList()
+            .forEach(ReleasedJavaWorkerIT::finish);
+        current.stop();
+        finish(downgraded);
+        finish(limited);
+        steps.addAll(current.after("ran"));
+        steps.addAll(old.after("ran"));
+      }
+    }
+
+    assertThat(steps).filteredOn("limited card"::equals).hasSize(5);
+    assertThat(steps)
+        .filteredOn(step -> !step.equals("limited card"))
+        .contains("caught card", "caught bank")
+        .hasSize(6 * 3 + 2)
+        .doesNotHaveDuplicates();
+  }
+
+  @Tag("long")
+  @Test
   void finishesTheWorkflowsThatTheOtherVersionHasBegun(Nodes nodes) throws Exception {
     TestQueue queue = nodes.queue(Duration.ofHours(1), 1).keeping(3);
     List<String> steps = new ArrayList<>();
     Submitted upgraded = queue.submit(Job.scripted("upgraded", SAGA));
-    try (Driver old = releasedWorker(queue)) {
+    try (Driver old = releasedWorker(queue, "0.4.0")) {
       awaitGo(upgraded);
       old.stop();
       steps.addAll(old.after("ran"));
@@ -48,7 +92,7 @@ final class ReleasedJavaWorkerIT {
       finish(upgraded);
       awaitGo(downgraded);
       awaitGo(fallback);
-      try (Driver old = releasedWorker(queue)) {
+      try (Driver old = releasedWorker(queue, "0.4.0")) {
         IntStream.range(0, 4)
             .mapToObj(n -> queue.submit(Job.scripted("shared" + n, SAGA)))
             .toList()
@@ -79,12 +123,12 @@ final class ReleasedJavaWorkerIT {
     job.awaitState(JobState.COMPLETED);
   }
 
-  /// Starts the driver with the client of 0.4.0 in place of today's.
-  private static Driver releasedWorker(TestQueue queue) throws Exception {
+  /// Starts the driver with the client of a release in place of today's.
+  private static Driver releasedWorker(TestQueue queue, String version) throws Exception {
     Path client =
-        ReleasedJar.of(Path.of("../.."), "0.4.0")
+        ReleasedJar.of(Path.of("../.."), version)
             .orElseThrow()
-            .resolveSibling("lib/querator-client-0.4.0-SNAPSHOT.jar");
+            .resolveSibling("lib/querator-client-" + version + "-SNAPSHOT.jar");
     assertThat(client).exists();
     List<String> command = new ArrayList<>(Sdk.JAVA.driver());
     command.set(command.indexOf("-cp") + 1, client + File.pathSeparator + Sdk.classPath());

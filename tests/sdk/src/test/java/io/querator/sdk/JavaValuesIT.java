@@ -1,0 +1,54 @@
+package io.querator.sdk;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.io.File;
+import java.nio.file.Files;
+/// Values on Java 17, with Lombok's classes, and with the oldest and the newest Jackson.
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+final class JavaValuesIT {
+  @TempDir private Path directory;
+
+  @Test
+  void arriveOrAreRefusedWithEachJackson() throws Exception {
+    String classes = directory + File.pathSeparator + Sdk.classPath();
+    run(
+        List.of(Jdk.JAVA_17.home().resolve("bin/javac").toString(), "-d", directory.toString()),
+        "target/lombok/*" + File.pathSeparator + classes,
+        "src/test/programs/Values.java");
+
+    String oldest =
+        run(Jdk.JAVA_17.java(), "target/oldest-jackson/*" + File.pathSeparator + classes, "Values");
+    String newest = run(Jdk.JAVA_17.java(), classes, "Values");
+
+    assertThat(oldest).contains("Jackson 3.1.");
+    assertThat(List.of(oldest, newest))
+        .allSatisfy(output ->
+            assertThat(output)
+                .contains(
+                    "Parcel[kilos=30, at=2027-01-01T00:30+01:00, floor=0]",
+                    "Basket(items=[book])",
+                    "value.items would not arrive as it was sent")
+                .doesNotContain("Cart(items"));
+  }
+
+  private String run(List<String> tool, String classPath, String target) throws Exception {
+    List<String> command = new ArrayList<>(tool);
+    command.addAll(List.of("-cp", classPath, target));
+    Path log = directory.resolve("output.log");
+    Process process =
+        new ProcessBuilder(command).redirectErrorStream(true).redirectOutput(log.toFile()).start();
+    try {
+      assertThat(process.waitFor(Patience.LIMIT.multipliedBy(3))).as("has ended").isTrue();
+    } finally {
+      process.destroyForcibly();
+    }
+    assertThat(process.exitValue()).as(Files.readString(log)).isZero();
+    return Files.readString(log);
+  }
+}

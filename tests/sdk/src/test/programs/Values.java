@@ -1,0 +1,64 @@
+import io.querator.client.task.Job;
+import io.querator.client.task.Task;
+import io.querator.client.task.TaskQueue;
+import io.querator.client.task.Tasks;
+import io.querator.client.work.FakeNode;
+import io.querator.client.work.Item;
+import io.querator.client.work.Strictness;
+import java.time.Duration;
+import java.time.OffsetDateTime;
+import java.util.ArrayList;
+import java.util.List;
+import lombok.Data;
+import tools.jackson.databind.json.JsonMapper;
+
+/** Runs an old job with a newer record and with Lombok's classes, and prints what arrives. */
+public class Values {
+  record OldParcel(int kilos, OffsetDateTime at) {
+    public boolean isHeavy() {
+      return kilos > 20;
+    }
+  }
+
+  record Parcel(int kilos, OffsetDateTime at, int floor) {
+    public boolean isHeavy() {
+      return kilos > 20;
+    }
+  }
+
+  @Data
+  static class Basket {
+    private List<String> items = new ArrayList<>();
+  }
+
+  @Data
+  static class Cart {
+    private final List<String> items = new ArrayList<>();
+  }
+
+  static void ship(Item<Parcel> item) throws Exception {
+    Basket basket = new Basket();
+    basket.getItems().add("book");
+    Cart cart = new Cart();
+    cart.getItems().add("book");
+
+    // A reference to an overloaded method must still compile.
+    item.once("line", System.out::println);
+    System.out.println(item.payload());
+    System.out.println(item.once("basket", Basket.class, () -> basket));
+    System.out.println(item.once("cart", Cart.class, () -> cart));
+  }
+
+  public static void main(String[] arguments) {
+    System.out.println("Jackson " + JsonMapper.shared().version());
+    TaskQueue queue = TaskQueue.named("parcels").keep(Duration.ofDays(1));
+    Task<Parcel, Void> task = queue.task("ship", Parcel.class);
+    OldParcel old = new OldParcel(30, OffsetDateTime.parse("2027-01-01T00:30+01:00"));
+    try (FakeNode node = new FakeNode().crashAfterEachStep();
+        Tasks tasks = Tasks.strict(node.client(), Strictness.V0_6)) {
+      Job<Void> job = tasks.enqueue(queue.task("ship", OldParcel.class), old);
+      node.run(tasks.worker().handleVoid(task, Values::ship).build());
+      System.out.println(job.status().item().getError());
+    }
+  }
+}
