@@ -1,7 +1,5 @@
 package io.querator.client.work;
 
-import static io.querator.client.work.SteppedNode.items;
-
 import io.querator.client.QueratorException;
 import io.querator.client.message.QueueProduceItem;
 import io.querator.client.message.QueueSignalRequest;

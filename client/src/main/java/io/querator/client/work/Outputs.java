@@ -1,6 +1,5 @@
 package io.querator.client.work;
 
-import static io.querator.client.work.SteppedNode.items;
 import static java.util.Objects.requireNonNull;
 
 import io.opentelemetry.context.Context;
