@@ -106,6 +106,18 @@ abstract class ItemsContract extends ContractPart {
     assertThat(page.get(2).head().sizeBytes()).isEqualTo(50_064);
   }
 
+  @Test
+  void includesTheContentOfAnItemExactlyAtTheSizeLimit() {
+    Opened opened = opened();
+    StoredItem fitting = item(opened, 1, new byte[2_000]);
+    committed(batch(opened).items(fitting, item(opened, 2, new byte[2_001])));
+    PageLimit limit = new PageLimit(10, 3_000, fitting.head().sizeBytes());
+
+    assertThat(store().items(opened, PositionRange.READY, limit))
+        .extracting(StoredItem::hasContent)
+        .containsExactly(true, false);
+  }
+
   private static byte[] bytes() {
     byte[] bytes = new byte[256];
     for (int i = 0; i < bytes.length; i++) {
@@ -281,6 +293,21 @@ abstract class ItemsContract extends ContractPart {
     assertThat(due(opened, Due.FIRST_NEVER, ItemHead.NEVER, 99)).containsExactly(3L, 6L);
     Due third = new Due(ItemHead.NEVER, Position.notReady(opened.epoch(), 3));
     assertThat(due(opened, third, ItemHead.NEVER, 99)).containsExactly(6L);
+  }
+
+  @Test
+  void limitsAPageThatStartsAmongItemsDueAtTheSameTime() {
+    Opened opened = opened();
+    committed(
+        batch(opened)
+            .items(
+                scheduled(opened, 1, NOW),
+                scheduled(opened, 2, NOW),
+                scheduled(opened, 3, NOW + 10),
+                scheduled(opened, 4, NOW + 20)));
+    Due first = new Due(NOW, Position.notReady(opened.epoch(), 1));
+
+    assertThat(due(opened, first, NOW + 20, 2)).containsExactly(2L, 3L);
   }
 
   private List<Long> due(Opened opened, Due after, long until, int max) {

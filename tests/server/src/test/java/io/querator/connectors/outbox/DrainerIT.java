@@ -220,6 +220,18 @@ final class DrainerIT {
   }
 
   @Test
+  void stopsCountingAMissingQueueWhenItsHoldEnds() {
+    Holds holds = new Holds(node.calls, () -> now);
+    IntStream.range(0, Holds.MISSING_MAX)
+        .forEach(i -> holds.hold("missing-" + i, Holds.Reason.NO_QUEUE, 1));
+    assertThat(holds.hasRoomForMissing()).isFalse();
+
+    holds.release("missing-0", Holds.Reason.NO_QUEUE);
+
+    assertThat(holds.hasRoomForMissing()).isTrue();
+  }
+
+  @Test
   void servesOtherQueuesWhileAPartitionDoesNotAnswer() {
     ServedQueue silent = node.service.queue(1);
     ServedQueue other = node.service.queue(1);
