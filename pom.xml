@@ -53,7 +53,7 @@
     <project.build.outputTimestamp>2026-01-01T00:00:00Z</project.build.outputTimestamp>
     <java.version>25</java.version>
 
-    <classgraph.version>4.8.179</classgraph.version>
+    <classgraph.version>4.8.200</classgraph.version>
     <commons-lang3.version>3.22.0</commons-lang3.version>
     <guava.version>33.8.0-jre</guava.version>
     <kryo.version>4.0.3</kryo.version>
