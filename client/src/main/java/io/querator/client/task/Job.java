@@ -21,7 +21,6 @@ import io.querator.client.message.StorageItemsRunRequest;
 import io.querator.client.message.StorageItemsRunResponse;
 import io.querator.client.work.Codec;
 import io.querator.client.work.JobHandle;
-import io.querator.client.work.NewItem;
 import io.querator.client.work.Results;
 import io.querator.client.work.TaskRules;
 import java.time.Duration;
