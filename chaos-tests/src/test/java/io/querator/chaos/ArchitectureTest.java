@@ -56,6 +56,7 @@ final class ArchitectureTest {
               "io.querator.chaos..",
               "io.querator.client..",
               "io.querator.storage..",
+              "io.querator.logs..",
               "de.bwaldvogel.mongo..",
               "org.opentest4j..",
               "io.querator.cli.process..",
