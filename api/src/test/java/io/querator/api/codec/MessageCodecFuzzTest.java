@@ -11,7 +11,7 @@ import org.junit.jupiter.api.Test;
 
 /// Bodies that were damaged at random are read or refused, never anything else. Repeat a failure
 /// with `-Dseed=`.
-@Tag("slow")
+@Tag("long")
 class MessageCodecFuzzTest {
   private static final int BODIES = 5_000;
   private static final ListGate ALL = ListGate.upTo(Integer.MAX_VALUE);

@@ -27,6 +27,7 @@ final class HandlerModelTest {
   }
 
   @Test
+  @Tag("long")
   void includesEveryWayToFail() {
     Set<String> missing =
         new TreeSet<>(

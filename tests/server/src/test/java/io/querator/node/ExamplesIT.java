@@ -13,6 +13,7 @@ import java.util.List;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.api.parallel.Execution;
@@ -21,6 +22,7 @@ import org.junit.jupiter.api.parallel.ExecutionMode;
 /// Runs the examples as they are against a node; side by side, since most wait for a lease to run
 /// out.
 @Execution(ExecutionMode.CONCURRENT)
+@Tag("long")
 final class ExamplesIT {
   private static final Path SCRIPT = Path.of("../../examples/every-line.sh").toAbsolutePath();
   private static final Path TEXT = Path.of("/usr/share/common-licenses/GPL-3");

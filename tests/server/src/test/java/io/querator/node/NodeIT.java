@@ -26,6 +26,7 @@ import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -86,6 +87,7 @@ class NodeIT {
   }
 
   @Test
+  @Tag("long")
   void listensWhereThereIsNoIpv6() throws IOException, InterruptedException {
     Map<String, String> noIpv6 = Map.of("JAVA_TOOL_OPTIONS", "-Djava.net.preferIPv4Stack=true");
     NodeProcess node =
@@ -103,6 +105,7 @@ class NodeIT {
   }
 
   @Test
+  @Tag("long")
   void findsItsItemsAfterARestart() throws IOException, InterruptedException {
     produceAnd(node -> assertThat(node.signal("INT").awaitEnd()).isZero());
 
@@ -110,6 +113,7 @@ class NodeIT {
   }
 
   @Test
+  @Tag("long")
   void findsItsItemsAfterItWasKilledWhileTheDatabaseRunsOn()
       throws IOException, InterruptedException {
     produceAnd(node -> node.signal("KILL").awaitEnd());
@@ -135,6 +139,7 @@ class NodeIT {
   }
 
   @Test
+  @Tag("long")
   void runsAsAnOrdinaryUser() throws IOException, InterruptedException {
     assumeThat(System.getProperty("user.name")).isEqualTo("root");
     directory = TestDirectories.create("node");
@@ -191,6 +196,7 @@ class NodeIT {
   }
 
   @Test
+  @Tag("long")
   void saysThatAnotherNodeUsesItsFolder() throws IOException, InterruptedException {
     NodeProcess first = start().awaitReady();
 
@@ -217,6 +223,7 @@ class NodeIT {
   }
 
   @Test
+  @Tag("long")
   void waitsForADatabaseThatIsNotThere() throws IOException, InterruptedException {
     directory = TestDirectories.create("node");
 
@@ -233,6 +240,7 @@ class NodeIT {
   }
 
   @Test
+  @Tag("long")
   void givesUpADatabaseThatIsNotThereInTime() throws IOException, InterruptedException {
     directory = TestDirectories.create("node");
     String storage = "--storage=postgres://me:s3cret@127.0.0.1:" + TestPorts.reserve() + "/queues";
@@ -248,6 +256,7 @@ class NodeIT {
   }
 
   @Test
+  @Tag("long")
   void stopsWhileItStarts() throws IOException, InterruptedException {
     directory = TestDirectories.create("node");
     NodeProcess waiting =
@@ -265,6 +274,7 @@ class NodeIT {
   }
 
   @Test
+  @Tag("long")
   void endsAtOnceWhenItIsAskedTwice() throws IOException, InterruptedException {
     NodeProcess node = start().awaitReady();
     try (Socket slow = new Socket("127.0.0.1", node.port())) {
@@ -308,6 +318,7 @@ class NodeIT {
   }
 
   @Test
+  @Tag("long")
   void logsJsonThroughout() throws IOException, InterruptedException {
     NodeProcess node = start("--log-format=json");
     node.awaitOutput("\"message\":\"ready\"");
@@ -327,6 +338,7 @@ class NodeIT {
   }
 
   @Test
+  @Tag("long")
   void warnsEverywhereAboutASecretThatIsAPlaceholder() throws IOException, InterruptedException {
     Path file =
         Files.writeString(

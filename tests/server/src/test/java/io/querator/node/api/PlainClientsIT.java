@@ -20,12 +20,14 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /// Sends the manual's produce request with the standard HTTP clients of other languages, which set
 /// other headers than curl does.
+@Tag("long")
 class PlainClientsIT {
   private static final TestNode node = new TestNode();
   private static final URI PRODUCE =

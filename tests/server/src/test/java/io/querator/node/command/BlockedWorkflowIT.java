@@ -16,10 +16,12 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /// What the commands say about a schedule whose run waits for a dead part two levels below it.
+@Tag("long")
 final class BlockedWorkflowIT {
   @AutoClose private final TestServer server = TestServer.onStorages(List.of("--storage=memory"));
 

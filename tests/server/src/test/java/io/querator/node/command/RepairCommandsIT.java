@@ -10,12 +10,14 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
 
 /// Somebody who has only the command line finds out why workflows are stuck, and repairs them.
 @ExtendWith(SharedServer.class)
+@Tag("long")
 final class RepairCommandsIT {
   private static final String SPLIT = "-n 1 --require-success --split";
 

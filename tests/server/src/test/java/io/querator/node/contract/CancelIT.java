@@ -22,6 +22,7 @@ import io.querator.node.contract.ChainCalls.Leased;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
@@ -180,6 +181,7 @@ final class CancelIT {
 
   @ParameterizedTest
   @EnumSource
+  @Tag("long")
   void cancelsPartsAtEveryDepthButNoFollowUps(JobNodes.Database database) {
     use(database);
 

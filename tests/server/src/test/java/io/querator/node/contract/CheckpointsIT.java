@@ -22,6 +22,7 @@ import io.querator.storage.Parallel;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -56,6 +57,7 @@ class CheckpointsIT {
 
   @ParameterizedTest
   @EnumSource
+  @Tag("long")
   void aJobWhoseCheckpointsHaveExpiredStaysDead(JobNodes.Database database) {
     CheckpointCalls calls = CheckpointCalls.on(database);
     calls
@@ -185,6 +187,7 @@ class CheckpointsIT {
 
   @ParameterizedTest
   @EnumSource
+  @Tag("long")
   void checkpointsAndWaitsMoveToAnotherDatabase(JobNodes.Database database) {
     CheckpointCalls calls = CheckpointCalls.on(database);
     String dead = calls.produce();
@@ -275,6 +278,7 @@ class CheckpointsIT {
 
   @ParameterizedTest
   @EnumSource
+  @Tag("long")
   void parkedJobsBlockTheirGroupsAfterAMoveAndARestart(JobNodes.Database database) {
     // With this window, jobs are parked once 500 groups have markers.
     try (TestServer server =
@@ -316,6 +320,7 @@ class CheckpointsIT {
   }
 
   @Test
+  @Tag("long")
   void signalsThatRaceWithWaitsOnOtherNodesSurviveAFailover() throws Exception {
     try (TestCluster cluster = new TestCluster()) {
       ChainCalls chains = JobNodes.calls(cluster);

@@ -6,9 +6,11 @@ import io.querator.client.message.FailureHandler;
 import io.querator.client.message.QueueProduceItem;
 import io.querator.node.contract.ChainCalls.Leased;
 import java.io.IOException;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /// An operator who has only the dashboard repairs one workflow and cancels another.
+@Tag("long")
 class DashboardRepairIT extends DashboardWorkflows {
   @Test
   void findsTheDeadPartAmongAThousandRetriesItAndCancelsAnotherWorkflow() throws IOException {

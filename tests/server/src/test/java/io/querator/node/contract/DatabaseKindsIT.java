@@ -28,6 +28,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
@@ -61,6 +62,7 @@ final class DatabaseKindsIT {
 
   @ParameterizedTest
   @EnumSource
+  @Tag("long")
   void servesAQueue(Kind kind) {
     try (TestServer server = on(kind)) {
       TestQueue queue = server.queue(info -> info.setRequestedPartitions(2));
@@ -93,6 +95,7 @@ final class DatabaseKindsIT {
 
   @ParameterizedTest
   @EnumSource
+  @Tag("long")
   void retriesAndThenDeliversToTheDeadQueue(Kind kind) {
     try (TestServer server = on(kind)) {
       TestQueue dead = server.queue();
@@ -115,6 +118,7 @@ final class DatabaseKindsIT {
 
   @ParameterizedTest
   @EnumSource
+  @Tag("long")
   void keepsSplitsAndCopiesItems(Kind kind) {
     try (TestServer server = on(kind)) {
       ChainsIT chains = new ChainsIT(server);
@@ -128,6 +132,7 @@ final class DatabaseKindsIT {
   }
 
   @Test
+  @Tag("long")
   void deadLettersMoreBytesAtOnceThanMariadbTakesInOnePacket() {
     try (TestMysqlServer mariadb =
             TestMysql.ownServer(TestMysql.Kind.MARIADB, "--max-allowed-packet=64M");
@@ -210,6 +215,7 @@ final class DatabaseKindsIT {
 
   @ParameterizedTest
   @EnumSource
+  @Tag("long")
   void countsReleasesForEver(Kind kind) {
     try (TestServer server = on(kind)) {
       TestQueue dead = server.queue();

@@ -29,6 +29,7 @@ import java.util.random.RandomGeneratorFactory;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /// What clients send that mean no good, or do not know better, to a node with 256 MB of heap.
@@ -99,6 +100,7 @@ class HostileInputIT {
 
   /// Right and broken requests of every call, made from `openapi.yaml`.
   @Test
+  @Tag("long")
   void answersRandomRequests() throws IOException, InterruptedException {
     RandomGenerator random = RandomGeneratorFactory.of("L64X128MixRandom").create(SEED);
     System.out.printf("random requests, -Dseed=%d%n", SEED);
@@ -184,6 +186,7 @@ class HostileInputIT {
   }
 
   @Test
+  @Tag("long")
   void survivesManyLargeBodiesAtOnce() {
     TestQueue queue = queue();
     QueueProduceItem large =
@@ -237,6 +240,7 @@ class HostileInputIT {
   }
 
   @Test
+  @Tag("long")
   void closesThoseWhoReadTooSlowly() throws IOException {
     TestQueue queue = largeQueue();
     try (SocketCrowd readers = SocketCrowd.connect(node.port(), 20)) {
@@ -252,6 +256,7 @@ class HostileInputIT {
   }
 
   @Test
+  @Tag("long")
   void blamesNoClientForATimeInWhichItStandsStill() throws IOException, InterruptedException {
     TestQueue queue = largeQueue();
     try (Socket reader = new Socket(InetAddress.getLoopbackAddress(), node.port())) {

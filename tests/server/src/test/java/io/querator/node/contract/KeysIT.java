@@ -35,6 +35,7 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -97,6 +98,7 @@ class KeysIT {
 
   /// Before the database has the key, and after it has, but before the node knows.
   @Test
+  @Tag("long")
   void makesOneFirstKeyThoughItIsKilledMeanwhile() throws IOException, InterruptedException {
     TestPostgres.Database database = TestPostgres.database();
     Path directory = TestDirectories.create("first-key");

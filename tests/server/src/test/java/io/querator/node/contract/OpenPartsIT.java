@@ -1,10 +1,12 @@
 package io.querator.node.contract;
 
 import org.junit.jupiter.api.Nested;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.extension.ExtendWith;
 
 /// [OpenPartsContract] on each kind of database.
 @ExtendWith(JobNodes.class)
+@Tag("long")
 class OpenPartsIT {
   @Nested
   class Postgres extends OpenPartsContract {

@@ -453,6 +453,7 @@ final class ReleasedVersionIT {
   }
 
   @Test
+  @Tag("long")
   void version050ContinuesTheJobsOfThisBuild() throws IOException, InterruptedException {
     Path released = Release.V0_5_0.jar();
     TestPostgres.Database database = TestPostgres.database();

@@ -10,6 +10,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Nested;
+import org.junit.jupiter.api.Tag;
 
 /// What holds for queues over three nodes as processes while none of them dies.
 class SeveralNodesIT {
@@ -36,6 +37,7 @@ class SeveralNodesIT {
   }
 
   @Nested
+  @Tag("long")
   class Members extends SeveralNodesMembers {
     Members() {
       super(SeveralNodesIT.cluster);
@@ -43,6 +45,7 @@ class SeveralNodesIT {
   }
 
   @Nested
+  @Tag("long")
   class Figures extends SeveralNodesFigures {
     Figures() {
       super(SeveralNodesIT.cluster);
@@ -57,6 +60,7 @@ class SeveralNodesIT {
   }
 
   @Nested
+  @Tag("long")
   class Chains extends ChainsContract {
     private final List<QueratorClient> clients =
         Stream.of("a", "b", "c").map(node -> QueratorClient.to(cluster.node(node).uri())).toList();
@@ -74,6 +78,7 @@ class SeveralNodesIT {
   }
 
   @Nested
+  @Tag("long")
   class OpenParts extends OpenPartsContract {
     private final List<QueratorClient> clients =
         Stream.of("a", "b", "c").map(node -> QueratorClient.to(cluster.node(node).uri())).toList();
@@ -96,6 +101,7 @@ class SeveralNodesIT {
   }
 
   @Nested
+  @Tag("long")
   class Versions extends SeveralNodesVersions {
     Versions() {
       super(SeveralNodesIT.cluster);
@@ -110,6 +116,7 @@ class SeveralNodesIT {
   }
 
   @Nested
+  @Tag("long")
   class Sqs extends SeveralNodesSqs {
     Sqs() {
       super(SeveralNodesIT.cluster);

@@ -36,9 +36,12 @@ import java.util.List;
 import java.util.Map;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.parallel.Isolated;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.Arguments;
+import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /// Today's node on databases that the released versions have written.
@@ -49,14 +52,30 @@ import org.junit.jupiter.params.provider.MethodSource;
 final class RecordedDatabasesIT {
   private static final String CLOCK_OFFSET_FILE = "querator.clock-offset-file";
 
-  static Stream<Arguments> recordings() {
+  private static final Release LAST = Release.values()[Release.values().length - 1];
+
+  static Stream<Arguments> earlierRecordings() {
     return Stream.of(Release.values())
+        .filter(release -> release != LAST)
         .flatMap(release ->
             Stream.of(TextDatabase.Kind.values()).map(kind -> Arguments.of(release, kind)));
   }
 
   @ParameterizedTest
-  @MethodSource("recordings")
+  @EnumSource
+  void continuesWithWhatTheLastReleaseHasStored(TextDatabase.Kind kind) throws IOException {
+    continuesWithWhatAReleaseHasStored(LAST, kind);
+  }
+
+  /// This recording goes through every migration.
+  @Test
+  void continuesWithWhatTheFirstReleaseHasStored() throws IOException {
+    continuesWithWhatAReleaseHasStored(Release.V0_1_0, TextDatabase.Kind.POSTGRES);
+  }
+
+  @ParameterizedTest
+  @MethodSource("earlierRecordings")
+  @Tag("long")
   void continuesWithWhatAReleaseHasStored(Release release, TextDatabase.Kind kind)
       throws IOException {
     Recording recording = Recording.read(release, kind);

@@ -32,6 +32,7 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Order;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 @Order(1)
@@ -322,6 +323,7 @@ final class EmbeddedPostgresIT {
   }
 
   @Test
+  @Tag("long")
   void reportsNoFailureIfAnotherPlaceForTheProgramsWorks() throws Exception {
     Path refused = Files.createFile(TestDirectories.create("programs").resolve("a-file"));
     Path data = existing("fallback");
@@ -335,6 +337,7 @@ final class EmbeddedPostgresIT {
   }
 
   @Test
+  @Tag("long")
   void needsAsRootNoMoreThanTheCapabilitiesOfAnOrdinaryContainer() throws Exception {
     assumeRoot();
     Path directory = TestDirectories.create("container");
@@ -358,6 +361,7 @@ final class EmbeddedPostgresIT {
   }
 
   @Test
+  @Tag("long")
   void runsAsAnOrdinaryUserAndLaterAsRootAndBack() throws Exception {
     assumeRoot();
     Path directory = TestDirectories.create("user");
