@@ -88,6 +88,13 @@
       <version>${hibernate.version}</version>
       <scope>test</scope>
     </dependency>
+    <!-- Helidon's list names a version that is too old for Hibernate. -->
+    <dependency>
+      <groupId>jakarta.persistence</groupId>
+      <artifactId>jakarta.persistence-api</artifactId>
+      <version>3.2.0</version>
+      <scope>test</scope>
+    </dependency>
   </dependencies>
 
   <build>
