@@ -1,8 +1,6 @@
 package io.querator.client.work;
 
 import static java.util.Objects.requireNonNullElse;
-/// Extracts a [StepFailure] from the exceptions of HTTP and database clients. It finds their
-/// accessors by name, so that the client depends on none of those libraries.
 
 import java.lang.reflect.Method;
 import java.util.List;
@@ -11,6 +9,8 @@ import java.util.function.Function;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
+/// Extracts a [StepFailure] from the exceptions of HTTP and database clients. It finds their
+/// accessors by name, so that the client depends on none of those libraries.
 final class ErrorFacts {
   private static final int CAUSES_MAX = 10;
   private static final int NAME_BYTES_MAX = 200;

@@ -7,7 +7,6 @@ import org.jspecify.annotations.Nullable;
 
 /// Stores the errors and rejections of steps, in the records `querator:attempts:STEP` that all SDKs
 /// share. Thread-safe.
-
 record FailedSteps(Attempt attempt, Records records) {
   /// @param count the errors under the step's `attempts`
   /// @param rejection the text of the rejection to which `failure` belongs. A worker of 0.5.0

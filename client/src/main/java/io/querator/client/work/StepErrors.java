@@ -6,7 +6,6 @@ import org.jspecify.annotations.Nullable;
 
 /// Decides what a step's error means for its [Attempt]. [StrictErrors] has the rule of 0.6, and
 /// needs none of the default methods.
-
 interface StepErrors {
   /// Handles what a step has thrown, other than a [Reject].
   interface OnError {

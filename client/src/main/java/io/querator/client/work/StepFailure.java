@@ -11,7 +11,6 @@ import org.jspecify.annotations.Nullable;
 /// @param code an SQLSTATE or another error code of the exception or of one of its causes
 /// @param body the first 16 KiB of the response, only with [Worker.Builder#failureBody()] or the
 ///   task's option of that name
-
 public record StepFailure(
     String type,
     String message,

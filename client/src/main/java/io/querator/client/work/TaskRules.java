@@ -1,15 +1,15 @@
 package io.querator.client.work;
 
 import static java.util.Objects.requireNonNull;
-/// The options that decide how values and errors are checked and stored. The package of tasks uses
-/// this record; applications set the options on a task or a [Worker.Builder].
-///
-/// @param since06 whether the rules of [Strictness#V0_6] apply
 
 import io.querator.client.QueueDeclaration;
 import io.querator.client.message.QueuesPutRequest;
 import org.jspecify.annotations.Nullable;
 
+/// The options that decide how values and errors are checked and stored. The package of tasks uses
+/// this record; applications set the options on a task or a [Worker.Builder].
+///
+/// @param since06 whether the rules of [Strictness#V0_6] apply
 public record TaskRules(boolean since06, boolean namedZones, boolean failureBody) {
   public static final TaskRules NONE = new TaskRules(false, false, false);
   public static final TaskRules SINCE_06 = new TaskRules(true, false, false);

@@ -5,15 +5,15 @@ import java.time.Duration;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
 import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.atomic.AtomicReference;
+import org.jspecify.annotations.Nullable;
+
 /// Gives a job back if this worker cannot read what an earlier attempt has stored, so that the job
 /// survives until a rollback or the next deploy. Thread-safe.
 ///
 /// A release stores no reason and renews the job's expiry. The record `querator:unreadable`
 /// therefore has the reason and the first time, from which the queue's `expire_timeout` counts.
-import java.util.Optional;
-import java.util.concurrent.atomic.AtomicReference;
-import org.jspecify.annotations.Nullable;
-
 final class Unreadable {
   static final Duration DELAY = Duration.ofSeconds(30);
   static final String NAME = "querator:unreadable";

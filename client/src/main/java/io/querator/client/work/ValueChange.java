@@ -8,13 +8,13 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.regex.Pattern;
+import org.jspecify.annotations.Nullable;
+
 /// The first part of a value that would not arrive as it was sent. The same check serves payloads,
 /// steps, loops, saved values, signals and results: it reads the JSON back, and compares.
 ///
 /// @param path such as `payload.lines[2].price`
 /// @param why the difference and its remedy
-import org.jspecify.annotations.Nullable;
-
 record ValueChange(String path, String why) {
   private static final Pattern POSITION = Pattern.compile("\\[[^]]*]");
 

@@ -4,7 +4,6 @@ import org.jspecify.annotations.Nullable;
 
 /// An exception that a handler throws to choose what happens to its item. It is control flow rather
 /// than a failure, so it has no stack trace.
-
 public abstract sealed class Verdict extends RuntimeException permits RetryLater, GiveBack, Reject {
   private static final long serialVersionUID = 1;
 

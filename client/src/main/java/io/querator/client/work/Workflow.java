@@ -3,7 +3,6 @@ package io.querator.client.work;
 import org.jspecify.annotations.Nullable;
 
 /// The objects that implement the checkpoints of one [Attempt].
-
 record Workflow(
     Records records,
     StepErrors errors,

@@ -6,7 +6,6 @@ import io.querator.client.QueratorClient;
 import io.querator.client.message.Checkpoint;
 import io.querator.client.message.QueueCheckpointsRequest;
 import io.querator.client.message.QueueRedriveRequest;
-/// Runs the cases of `tests/replay.json`, which all SDKs share.
 import io.querator.client.message.StorageItem;
 import io.querator.client.work.FakeNode;
 import io.querator.client.work.NewItem;
@@ -22,6 +21,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
 
+/// Runs the cases of `tests/replay.json`, which all SDKs share.
 final class ReplayCasesTest {
   private static final JsonNode FILE =
       JsonMapper.shared().readTree(Path.of("../tests/replay.json"));

@@ -4,13 +4,13 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import java.io.File;
 import java.nio.file.Files;
-/// Values on Java 17, with Lombok's classes, and with the oldest and the newest Jackson.
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
+/// Values on Java 17, with Lombok's classes, and with the oldest and the newest Jackson.
 final class JavaValuesIT {
   @TempDir private Path directory;
 
