@@ -156,9 +156,11 @@ final class JsonFields {
   /// Returns a field that `value` has, but the object from which it was read does not.
   static Optional<String> firstMissing(String json, Object value) {
     JsonNode stored = tree(json);
-    JsonNode kept = rewrite(value);
-    return (kept.isMissingNode() ? WRITTEN.get(value.getClass()) : kept.propertyNames())
-        .stream().filter(name -> !stored.has(name)).findFirst();
+    // With @JsonInclude, the value does not write the very field that is missing.
+    return Stream.concat(
+            rewrite(value).propertyNames().stream(), WRITTEN.get(value.getClass()).stream())
+        .filter(name -> !stored.has(name))
+        .findFirst();
   }
 
   /// Returns the object `json` with only these fields.

@@ -27,6 +27,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import com.fasterxml.jackson.annotation.JsonInclude;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -64,6 +65,9 @@ final class StrictValuesTest extends WorkflowFixture {
   record RetiredCart(List<Sku> lines) {}
 
   record Voucher(String sku, int voucher) {}
+
+  @JsonInclude(JsonInclude.Include.NON_NULL)
+  record Sparse(String sku, @Nullable Integer voucher) {}
 
   record Demanding(@JsonProperty(required = true) int count) {}
 
@@ -356,5 +360,15 @@ final class StrictValuesTest extends WorkflowFixture {
   void refusesARecordWhoseConstructorChangesItAgain() {
     assertThatThrownBy(() -> tasks.enqueue(QUEUE.task("pay", Cents.class), new Cents(5)))
         .hasMessageContaining("payload.amount would not arrive");
+  }
+
+  @Test
+  void noticesARenamedFieldInAStateThatOmitsNulls() {
+    deployLoop(Line.class, new Line("secret", 5));
+    job.signal("go", true);
+
+    deployLoop(Sparse.class, new Sparse("", null));
+
+    assertGivenBack("'coupon' is unknown, and 'voucher' is missing");
   }
 }
