@@ -37,7 +37,7 @@ public final class Reject extends Verdict {
     if (cause == null) {
       return Optional.ofNullable(failure);
     }
-    return cause instanceof Reject inner
+    return Throwables.verdictIn(cause).orElse(cause) instanceof Reject inner
         ? inner.failure(withBody)
         : Optional.of(ErrorFacts.of(cause, withBody));
   }

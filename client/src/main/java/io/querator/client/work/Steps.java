@@ -117,11 +117,13 @@ record Steps(Attempt attempt, Records records, StepErrors errors, FailedSteps fa
   }
 
   <V> Optional<V> saved(Scope scope, String name, Class<V> type) {
-    return records
-        .find(scope.key(name))
-        .or(() -> records.find(Key.ofStep(name)))
-        .map(saved ->
-            StoredValues.decodeSaved(attempt, scope.describe("saved value", name), saved, type));
+    Scope owner = records.find(scope.key(name)).isPresent() ? scope : Scope.outside();
+    Optional<Checkpoint> found = records.find(owner.key(name));
+    if (found.isPresent() && found.get().getRejected() && attempt.rules.since06()) {
+      throw failed.rejection(new Step<>(owner, name, type, 0, type), found.get().getValue());
+    }
+    return found.map(saved ->
+        StoredValues.decodeSaved(attempt, scope.describe("saved value", name), saved, type));
   }
 
   /// Begins every step, save, wait and loop.

@@ -83,9 +83,6 @@ final class StoredValues {
   }
 
   static <V> V decodeSaved(Attempt attempt, String what, Checkpoint saved, Class<V> type) {
-    if (saved.getRejected() && attempt.rules.since06()) {
-      throw Reject.stored(saved.getValue());
-    }
     String json = Json.quoteUnlessValid(saved.getValue());
     if (attempt.workflow().records().isFresh(saved)) {
       return Json.Stored.parse(json, type, attempt);

@@ -318,4 +318,30 @@ final class StrictErrorsTest extends WorkflowFixture {
     assertThat(job.status().item().getError()).contains("'echo', not 'workflow'");
     assertThat(tasks.jobByAlias(ECHO, "ada").cancel().state()).isEqualTo(JobState.CANCELLED);
   }
+
+  @Test
+  void keepsTheFailureOfARejectionThatIsReadAsASavedValue() {
+    run(item -> {
+      for (Item.Action read :
+          List.<Item.Action>of(
+              () -> item.once("card", failing("card", new Reject("no", new Declined()))),
+              () -> item.saved("card", String.class))) {
+        try {
+          read.run();
+        } catch (Reject e) {
+          effects.add(e.failure().map(StepFailure::status));
+        }
+      }
+    });
+
+    assertCompleted("card", Optional.of(402), Optional.of(402));
+  }
+
+  @Test
+  void keepsTheFailureOfARejectionThatAFutureHasWrapped() {
+    Reject inner = new Reject("no", new Declined());
+
+    assertThat(new Reject("outer", new ExecutionException(inner)).failure())
+        .isEqualTo(inner.failure());
+  }
 }
