@@ -179,8 +179,8 @@ final class Attempt {
     }
   }
 
-  synchronized Optional<RunningStep> findStep(Predicate<RunningStep> selected) {
-    return running.isEmpty() ? Optional.empty() : running.stream().filter(selected).findFirst();
+  synchronized List<RunningStep> findSteps(Predicate<RunningStep> selected) {
+    return running.isEmpty() ? List.of() : running.stream().filter(selected).toList();
   }
 
   /// Registers a step that is about to run, and returns the number of other running steps.

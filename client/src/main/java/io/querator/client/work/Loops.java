@@ -17,11 +17,12 @@ import org.jspecify.annotations.Nullable;
 final class Loops {
   private static final int NAME_BYTES_MAX = 128;
 
+  final Scope outside = Scope.outside();
+
   private final Attempt attempt;
   private final Records records;
   private final StepErrors errors;
   private final Steps steps;
-  private final Scope outside = Scope.outside();
   private final AtomicReference<@Nullable Active> active = new AtomicReference<>();
 
   /// The loop that is running.
@@ -174,6 +175,7 @@ final class Loops {
       }
       round.ended = true;
     }
+    steps.strays().checkNoneSkipped(round);
     errors.roundEnded(round);
   }
 

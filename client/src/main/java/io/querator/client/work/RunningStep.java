@@ -16,6 +16,7 @@ final class RunningStep {
 
   final Step<?> step;
   final Thread thread = Thread.currentThread();
+  final boolean onHandlerThread = Attempt.current().isPresent();
 
   /// The step in which this one is nested.
   final @Nullable RunningStep outer = CURRENT.get();

@@ -95,4 +95,8 @@ final class Scope {
   synchronized int countCall(String name) {
     return calls.merge(name, 1, Integer::sum);
   }
+
+  synchronized boolean wasCalled(String name) {
+    return calls.containsKey(name);
+  }
 }

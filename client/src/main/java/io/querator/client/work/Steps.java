@@ -8,10 +8,15 @@ import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
 
 /// Runs the steps of one [Attempt], or returns their stored outcomes. Thread-safe.
-record Steps(Attempt attempt, Records records, StepErrors errors, FailedSteps failed) {
-
+record Steps(
+    Attempt attempt, Records records, StepErrors errors, FailedSteps failed, StraySteps strays) {
   <R> R once(Step<R> step, Callable<?> code) throws Exception {
-    return finish(step, begin(step), code);
+    strays.called(step);
+    try {
+      return finish(step, begin(step), code);
+    } finally {
+      strays.ended(step);
+    }
   }
 
   /// Claims a step's name, and throws the error that a mode before 0.6 has stored for this call.
@@ -78,6 +83,15 @@ record Steps(Attempt attempt, Records records, StepErrors errors, FailedSteps fa
       // The handler may already have ended, and is judged as soon as this step has.
       errors.stepReturned();
       return StoredValues.store(attempt, step, value);
+    } finally {
+      end(running);
+    }
+  }
+
+  /// The attempt may close as soon as the step has ended, so a stray step is recorded first.
+  private void end(RunningStep running) {
+    try {
+      strays.ended(running.step);
     } finally {
       attempt.stepEnded(running);
     }

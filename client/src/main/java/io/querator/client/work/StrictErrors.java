@@ -60,8 +60,8 @@ final class StrictErrors implements StepErrors {
     if (onHandlerThread) {
       // After Future.cancel, the handler is usually here before the step has noticed its interrupt.
       attempt
-          .findStep(step -> step.thread.isInterrupted())
-          .ifPresent(
+          .findSteps(step -> step.thread.isInterrupted())
+          .forEach(
               running -> end(running, new CancellationException(running.step + " was cancelled")));
     }
     for (Failure failure : failures) {

@@ -17,7 +17,7 @@ record Workflow(
     LegacyErrors legacy = new LegacyErrors(attempt, records, failed);
     StepErrors errors =
         attempt.rules.since06() ? new StrictErrors(attempt, failed, legacy) : legacy;
-    Steps steps = new Steps(attempt, records, errors, failed);
+    Steps steps = new Steps(attempt, records, errors, failed, new StraySteps(attempt, records));
     return new Workflow(
         records,
         errors,
@@ -33,10 +33,14 @@ record Workflow(
   /// @param waiting the split with which the job is going to wait, if any
   void conclude(@Nullable Throwable thrown, @Nullable Outputs waiting) {
     unreadable.conclude();
-    if (steps.attempt().isBroken()) {
+    Attempt attempt = steps.attempt();
+    if (attempt.isBroken()) {
       return;
     }
     errors.conclude(thrown, waiting != null);
+    if (thrown == null && waiting == null && !attempt.isHalted() && !attempt.outputs.isSplit()) {
+      steps.strays().checkNoneSkipped(loops.outside);
+    }
     if (waiting != null && waiting.isGather()) {
       gathers.keepLastResults();
     }

@@ -1,0 +1,111 @@
+package io.querator.client.work;
+
+import io.querator.client.message.Checkpoint;
+import io.querator.client.work.Records.Key;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.ConcurrentHashMap;
+
+/// Keeps a job from completing without a step that a stored step may contain. Thread-safe.
+///
+/// A step on a pool's thread may run inside the step of the handler's thread, or beside it. If such
+/// a *stray* step fails or cannot start, the other step may still be stored. The next attempt shows
+/// the difference, because it calls a sibling again, but skips an inner step. So unfinished stray
+/// steps are recorded, and checked when the job or their round ends.
+final class StraySteps {
+  private static final String NAME = "querator:stray";
+
+  /// Bounds the record and its writes. A single skipped step is enough to reject the job.
+  private static final int RECORDED_MAX = 100;
+
+  private final Attempt attempt;
+  private final Records records;
+  private final Map<Step<?>, Stray> open = new ConcurrentHashMap<>();
+
+  /// @param during the stored names of the steps that may contain it
+  private record Stray(String step, List<String> during) {}
+
+  StraySteps(Attempt attempt, Records records) {
+    this.attempt = attempt;
+    this.records = records;
+  }
+
+  void called(Step<?> step) {
+    if (!attempt.rules.since06()
+        || Attempt.current().isPresent()
+        || RunningStep.current() != null) {
+      return;
+    }
+    // The steps of other threads do not count, because they usually belong to the same fan-out.
+    RunningStep creator = RunningStep.creatorOfThread();
+    List<String> during =
+        attempt.findSteps(other -> other.onHandlerThread || other.equals(creator)).stream()
+            .map(other -> other.step.scope().storedName(other.step.name()))
+            .toList();
+    if (!during.isEmpty()) {
+      open.put(step, new Stray(step.name(), during));
+    }
+  }
+
+  /// Records a stray step that has no outcome, before an outer step can catch its error.
+  void ended(Step<?> step) {
+    Stray stray = open.isEmpty() ? null : open.remove(step);
+    if (stray == null || hasOutcome(step.scope(), stray) || attempt.cancelled.isDone()) {
+      return;
+    }
+    // The outer step may have cancelled this one, and an interrupt would fail the write.
+    boolean interrupted = Thread.interrupted();
+    try {
+      add(step.scope(), stray);
+    } finally {
+      if (interrupted) {
+        Thread.currentThread().interrupt();
+      }
+    }
+  }
+
+  /// The lock is held during the write, because each write replaces the previous one.
+  private synchronized void add(Scope scope, Stray stray) {
+    List<Stray> all = new ArrayList<>(unfinished(scope));
+    if (all.size() < RECORDED_MAX && !all.contains(stray)) {
+      all.add(stray);
+      records.note(scope.request(NAME).setReplace(true), all);
+    }
+  }
+
+  /// The job or a round is about to end.
+  void checkNoneSkipped(Scope scope) {
+    if (!attempt.rules.since06() || !records.isLoaded()) {
+      return;
+    }
+    for (Stray stray : unfinished(scope)) {
+      List<Checkpoint> outer =
+          stray.during().stream()
+              .map(Key::ofStep)
+              .map(records::find)
+              .flatMap(Optional::stream)
+              .toList();
+      if (!scope.wasCalled(stray.step())
+          && !outer.isEmpty()
+          && outer.stream().noneMatch(Checkpoint::getRejected)) {
+        throw attempt.reject(
+            "%s has not finished and has not run again, because '%s' was stored without it; wait for inner steps, and let their errors pass; to resume this job, call that step in the handler"
+                .formatted(scope.describe("step", stray.step()), outer.get(0).getName()));
+      }
+    }
+  }
+
+  private List<Stray> unfinished(Scope scope) {
+    return records.find(scope.key(NAME), Stray[].class).stream()
+        .flatMap(Arrays::stream)
+        .filter(stray -> !hasOutcome(scope, stray))
+        .toList();
+  }
+
+  private boolean hasOutcome(Scope scope, Stray stray) {
+    return records.find(scope.key(stray.step())).isPresent();
+  }
+}
