@@ -128,13 +128,15 @@ public final class Task<P extends Record, R> {
   /// Returns a job of this task for use as a part or as a
   /// [follow-up][io.querator.client.work.Item#then].
   public NewItem item(P payload) {
-    return item(payload, false);
+    // The worker that sends the item may have any strictness.
+    return item(payload, false, TaskRules.SINCE_06);
   }
 
   /// @param strict the default of [NewItem#protectStarted]
-  private NewItem item(P payload, boolean strict) {
+  private NewItem item(P payload, boolean strict, TaskRules rules) {
     NewItem given =
-        options.apply(signature.rules().item("payload", payload).protectStarted(strict));
+        options.apply(
+            signature.rules().plus(rules).item("payload", payload).protectStarted(strict));
     QueueProduceItem fields = given.message();
     // Older nodes refuse the field, so it is sent only where it has an effect.
     boolean uniqueWhileWaiting =
@@ -162,12 +164,12 @@ public final class Task<P extends Record, R> {
   }
 
   OutboxRow outboxRow(P payload, boolean strict, TaskRules rules) {
-    return OutboxRow.strict(queue(), rules.check(item(payload, strict), queue()));
+    return OutboxRow.strict(queue(), rules.check(item(payload, strict, rules), queue()));
   }
 
   void checkScheduledPayload(TaskRules rules) {
     if (cron instanceof Cron<P> given) {
-      rules.check(signature.rules().item("payload", given.payload()), queue());
+      rules.check(signature.rules().plus(rules).item("payload", given.payload()), queue());
     }
   }
 
@@ -187,8 +189,8 @@ public final class Task<P extends Record, R> {
   }
 
   /// A produce or a schedule names the queue in its request, and not in its items.
-  NewItem itemWithoutQueue(P payload, boolean strict) {
-    return item(payload, strict).queue("");
+  NewItem itemWithoutQueue(P payload, boolean strict, TaskRules rules) {
+    return item(payload, strict, rules).queue("");
   }
 
   boolean pausesSchedule() {
@@ -211,7 +213,7 @@ public final class Task<P extends Record, R> {
 
   /// A schedule has its own times, and skips a run while the previous job is not done.
   private QueueProduceItem.Builder scheduledItem(P payload) {
-    return itemWithoutQueue(payload, false).message().toBuilder()
+    return itemWithoutQueue(payload, false, TaskRules.NONE).message().toBuilder()
         .clearDelay()
         .clearEnqueueAt()
         .clearUnique()

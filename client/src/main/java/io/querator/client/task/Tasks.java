@@ -76,7 +76,7 @@ public final class Tasks implements AutoCloseable {
   }
 
   private <P extends Record> NewItem item(Task<P, ?> task, P payload) {
-    NewItem item = task.itemWithoutQueue(payload, strict);
+    NewItem item = task.itemWithoutQueue(payload, strict, rules);
     if (!rules.since06()) {
       checks.check(payload);
     }

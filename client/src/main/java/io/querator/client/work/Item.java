@@ -256,7 +256,7 @@ public final class Item<T> {
     try {
       byte[] json = Json.encode(value, attempt.rules.namedZones());
       Class<?> type = requireNonNullElse(attempt.resultType, ValueChange.typeOf(value));
-      attempt.rules.refuse(ValueChange.inJson("result", value, json, type), queue());
+      attempt.rules.refuse(attempt.rules.findChange("result", value, json, type), queue());
       outputs().result(new String(json, UTF_8));
     } catch (RuntimeException e) {
       if (attempt.leased.hasHasCheckpoints() || attempt.leased.hasPart()) {

@@ -44,7 +44,8 @@ final class StoredValues {
       records.write(request.setValue(json));
       throw misfit(attempt, step.toString(), e);
     }
-    ValueChange change = ValueChange.between("value", value, arrived);
+    ValueChange change =
+        attempt.rules.compares(step.type()) ? ValueChange.between("value", value, arrived) : null;
     if (change != null) {
       check(attempt, step + " has run, but its value", change);
     }

@@ -4,6 +4,7 @@ import static java.util.Objects.requireNonNull;
 
 import io.querator.client.QueueDeclaration;
 import io.querator.client.message.QueuesPutRequest;
+import java.util.concurrent.atomic.AtomicInteger;
 import org.jspecify.annotations.Nullable;
 
 /// The options that decide how values and errors are checked and stored. The package of tasks uses
@@ -15,6 +16,17 @@ public record TaskRules(boolean since06, boolean namedZones, boolean failureBody
   public static final TaskRules SINCE_06 = new TaskRules(true, false, false);
   public static final TaskRules NAMED_ZONES = new TaskRules(false, true, false);
   public static final TaskRules FAILURE_BODY = new TaskRules(false, false, true);
+
+  /// The modes before 0.6 only warn, which is not worth comparing every value of a type.
+  private static final int SAMPLES_MAX = 100;
+
+  private static final ClassValue<AtomicInteger> SAMPLES =
+      new ClassValue<>() {
+        @Override
+        protected AtomicInteger computeValue(Class<?> type) {
+          return new AtomicInteger();
+        }
+      };
 
   public static TaskRules of(Strictness strictness) {
     return switch (strictness) {
@@ -33,7 +45,20 @@ public record TaskRules(boolean since06, boolean namedZones, boolean failureBody
   /// @param root begins the path in a message, such as `payload`
   public NewItem item(String root, Object value) {
     byte[] json = Json.encode(requireNonNull(value, root), namedZones);
-    return NewItem.ofJson(json, ValueChange.inJson(root, value, json, ValueChange.typeOf(value)));
+    return NewItem.ofJson(json, findChange(root, value, json, ValueChange.typeOf(value)));
+  }
+
+  @Nullable ValueChange findChange(String root, Object value, byte[] json, Class<?> type) {
+    return compares(type) ? ValueChange.inJson(root, value, json, type) : null;
+  }
+
+  /// Whether the next value of this type is compared with what its JSON gives back.
+  boolean compares(Class<?> type) {
+    if (since06) {
+      return true;
+    }
+    AtomicInteger taken = SAMPLES.get(type);
+    return taken.get() < SAMPLES_MAX && taken.incrementAndGet() <= SAMPLES_MAX;
   }
 
   /// Refuses an [#item] whose value would change. The modes before 0.6 only warn.

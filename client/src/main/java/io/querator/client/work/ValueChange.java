@@ -43,7 +43,7 @@ record ValueChange(String path, String why) {
   static @Nullable ValueChange inCheckpoint(
       Attempt attempt, @Nullable Object sent, String json, Class<?> type) {
     try {
-      return between("value", sent, Json.Stored.parse(json, type, attempt));
+      return attempt.rules.compares(type) ? between("value", sent, Json.Stored.parse(json, type, attempt)) : null;
     } catch (RuntimeException | AssertionError e) {
       return unreadable("value", e, json);
     }

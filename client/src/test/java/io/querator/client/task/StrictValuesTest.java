@@ -28,6 +28,8 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import com.fasterxml.jackson.annotation.JsonInclude;
+import java.util.Collections;
+import java.util.concurrent.atomic.AtomicInteger;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -68,6 +70,15 @@ final class StrictValuesTest extends WorkflowFixture {
 
   @JsonInclude(JsonInclude.Include.NON_NULL)
   record Sparse(String sku, @Nullable Integer voucher) {}
+
+  /// Differs each time that it is created.
+  record Serial(int number) {
+    static final AtomicInteger CREATED = new AtomicInteger();
+
+    Serial {
+      number += CREATED.incrementAndGet();
+    }
+  }
 
   record Demanding(@JsonProperty(required = true) int count) {}
 
@@ -370,5 +381,20 @@ final class StrictValuesTest extends WorkflowFixture {
     deployLoop(Sparse.class, new Sparse("", null));
 
     assertGivenBack("'coupon' is unknown, and 'voucher' is missing");
+  }
+
+  @Test
+  void comparesOnlyTheFirstValuesOfATypeInTheEarlierModes() {
+    Task<Serial, Void> task = QUEUE.task("serial", Serial.class);
+    Serial serial = new Serial(0);
+
+    try (Tasks earlier = Tasks.strict(node.client())) {
+      earlier.enqueueAll(task.using(item -> item.delay(DAY)), Collections.nCopies(150, serial));
+    }
+
+    assertThat(Serial.CREATED).hasValue(1 + 100);
+    assertThatThrownBy(() -> tasks.enqueue(task, serial)).hasMessageContaining("payload.number");
+    node.runFor(Duration.ZERO, worker(item -> item.then(task.item(serial))));
+    assertThat(job.status().item().getError()).contains("payload.number");
   }
 }
