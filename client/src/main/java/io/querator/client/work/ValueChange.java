@@ -33,7 +33,7 @@ record ValueChange(String path, String why) {
   static @Nullable ValueChange inJson(String root, Object sent, byte[] json, Class<?> type) {
     try {
       Optional<Object> copy =
-          type.isInstance(sent) && type.isRecord() ? FlatRecords.copy(sent) : Optional.empty();
+          type.isInstance(sent) && type.isRecord() ? PlainRecords.copy(sent) : Optional.empty();
       return between(root, sent, copy.isPresent() ? copy.get() : Json.decode(json, type));
     } catch (RuntimeException | AssertionError e) {
       return unreadable(root, e, new String(json, UTF_8));
@@ -43,7 +43,9 @@ record ValueChange(String path, String why) {
   static @Nullable ValueChange inCheckpoint(
       Attempt attempt, @Nullable Object sent, String json, Class<?> type) {
     try {
-      return attempt.rules.compares(type) ? between("value", sent, Json.Stored.parse(json, type, attempt)) : null;
+      return attempt.rules.compares(type)
+          ? between("value", sent, Json.Stored.parse(json, type, attempt))
+          : null;
     } catch (RuntimeException | AssertionError e) {
       return unreadable("value", e, json);
     }

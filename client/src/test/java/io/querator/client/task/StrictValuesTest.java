@@ -9,6 +9,7 @@ import com.fasterxml.jackson.annotation.JsonAlias;
 import com.fasterxml.jackson.annotation.JsonBackReference;
 import com.fasterxml.jackson.annotation.JsonIgnore;
 import com.fasterxml.jackson.annotation.JsonIgnoreProperties;
+import com.fasterxml.jackson.annotation.JsonInclude;
 import com.fasterxml.jackson.annotation.JsonManagedReference;
 import com.fasterxml.jackson.annotation.JsonProperty;
 import io.querator.client.QueratorClient;
@@ -22,13 +23,12 @@ import java.math.BigDecimal;
 import java.time.Duration;
 import java.time.OffsetDateTime;
 import java.time.ZonedDateTime;
+import java.util.Collections;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import com.fasterxml.jackson.annotation.JsonInclude;
-import java.util.Collections;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
@@ -79,6 +79,8 @@ final class StrictValuesTest extends WorkflowFixture {
       number += CREATED.incrementAndGet();
     }
   }
+
+  record Bill(List<Cents> prices, List<Loose> notes) {}
 
   record Demanding(@JsonProperty(required = true) int count) {}
 
@@ -396,5 +398,18 @@ final class StrictValuesTest extends WorkflowFixture {
     assertThatThrownBy(() -> tasks.enqueue(task, serial)).hasMessageContaining("payload.number");
     node.runFor(Duration.ZERO, worker(item -> item.then(task.item(serial))));
     assertThat(job.status().item().getError()).contains("payload.number");
+  }
+
+  @Test
+  void findsAChangeInsideAListOfRecords() {
+    Task<Bill, Void> task = QUEUE.task("bill", Bill.class);
+    List<Cents> prices = List.of(new Cents(0), new Cents(5));
+
+    tasks.enqueue(task, new Bill(prices.subList(0, 1), List.of(new Loose(Map.of("a", 1)))));
+
+    assertThatThrownBy(() -> tasks.enqueue(task, new Bill(prices, List.of())))
+        .hasMessageContaining("payload.prices[1].amount");
+    assertThatThrownBy(() -> tasks.enqueue(task, new Bill(List.of(), List.of(LOSSY))))
+        .hasMessageContaining("payload.notes[0]." + LOSS);
   }
 }
