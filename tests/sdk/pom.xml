@@ -88,7 +88,13 @@
       <version>${hibernate.version}</version>
       <scope>test</scope>
     </dependency>
-    <!-- Helidon's list names a version that is too old for Hibernate. -->
+    <!-- Helidon's list names versions of these two that are too old for Hibernate. -->
+    <dependency>
+      <groupId>org.jboss.logging</groupId>
+      <artifactId>jboss-logging</artifactId>
+      <version>3.6.1.Final</version>
+      <scope>test</scope>
+    </dependency>
     <dependency>
       <groupId>jakarta.persistence</groupId>
       <artifactId>jakarta.persistence-api</artifactId>
