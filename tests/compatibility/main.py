@@ -15,11 +15,12 @@ from workspace import CheckFailed, Release
 # The slowest checks come first, so that the others run beside them.
 CHECKS = {
     "python-tests": programs.python_tests,
-    "python-hosts": programs.python_hosts,
     "typescript-tests": programs.typescript_tests,
     "java-tests": programs.java_tests,
     "metrics": metrics.compare,
     "examples": programs.other_examples,
+    # Its node must unpack PostgreSQL within a time limit, so it starts after the busiest phase.
+    "python-hosts": programs.python_hosts,
     "python-workflows": programs.python_workflows,
     "java-api": interfaces.java_api,
     "typescript-api": interfaces.typescript_api,
