@@ -8,10 +8,10 @@ import weakref
 from collections.abc import Callable, Coroutine
 from contextlib import suppress
 from dataclasses import dataclass
-from typing import Any, NoReturn
+from typing import Any
 
 from ._items import Item
-from ._step_call import StepCall
+from ._step_call import RunningStep, StepCall, in_step
 from ._step_errors import StepErrors
 from ._verdicts import Reject
 
@@ -36,8 +36,14 @@ class AsyncCalls:
     def watch(self, item: Item[Any], name: str, start: Callable[[], _Work], has_effect: bool) -> _Work:
         self._pending.add(pending := _Pending(name))
         work = self._run(item, pending, start, has_effect)
-        pending.unstarted = weakref.ref(work, lambda _: self._dropped.append(name))
+        outer = in_step.get()
+        pending.unstarted = weakref.ref(work, lambda _: self._note_dropped(name, outer))
         return work
+
+    def _note_dropped(self, name: str, outer: RunningStep | None) -> None:
+        self._dropped.append(name)
+        if outer:
+            outer.has_inner_calls, outer.dropped_call = True, name
 
     async def _run(
         self, item: Item[Any], pending: _Pending, start: Callable[[], _Work], has_effect: bool
@@ -56,12 +62,15 @@ class AsyncCalls:
             if isinstance(error, Reject):
                 self._note_rejected()
             # A task group would cancel the running steps as soon as this task raises.
-            is_fatal = call.attempt.is_failing or (isinstance(error, Reject) and _is_in_task_group())
-            if is_fatal and not call.enclosing and not item.cancelled:
+            if outer := call.enclosing:
+                is_fatal = _is_in_task_group()
+            else:
+                is_fatal = call.attempt.is_failing or (isinstance(error, Reject) and _is_in_task_group())
+            if is_fatal and not item.cancelled:
                 with suppress(asyncio.CancelledError):  # The call already has its outcome.
-                    await call.attempt.let_others_proceed()
+                    await call.attempt.let_others_proceed(outer)
                     if not isinstance(error, Exception):  # The task with the step's error raises first.
-                        await call.attempt.let_others_proceed()
+                        await call.attempt.let_others_proceed(outer)
                 item.raise_if_cancelled()
             raise
         finally:
@@ -75,14 +84,14 @@ class AsyncCalls:
 
     def require_none_dropped(self, call: StepCall) -> None:
         if self._dropped:
-            _not_awaited(call, self._dropped[0])
+            call.reject_unawaited(self._dropped[0])
 
     def require_all_awaited(self, call: StepCall) -> None:
         for task in list(self._rejected):
             if _is_unread(task) and isinstance(error := task.exception(), Reject):
                 call.fail(error)
         for pending in list(self._pending):
-            _not_awaited(call, pending.name)
+            call.reject_unawaited(pending.name)
 
 
 def _is_unread(task: asyncio.Task[Any]) -> bool:
@@ -94,10 +103,6 @@ def _is_in_task_group() -> bool:
     """A task group shows only in the callback that it adds to its tasks."""
     callbacks = getattr(asyncio.current_task(), "_callbacks", None) or ()
     return any("TaskGroup." in getattr(each, "__qualname__", "") for each, _ in callbacks)
-
-
-def _not_awaited(call: StepCall, name: str) -> NoReturn:
-    call.reject(f"the step or wait {name!r} was never awaited; add await, and redrive the job")
 
 
 def _watched(method: Callable[..., _Work], has_effect: bool) -> Any:

@@ -21,6 +21,7 @@ if TYPE_CHECKING:
     from ._async_calls import AsyncCalls
     from ._items import Item
     from ._replays import History, Replay
+    from ._step_call import RunningStep
 
 T = TypeVar("T")
 Send = Callable[[str, Json], "Future[Json]"]
@@ -86,7 +87,7 @@ class Attempt:
         self.waiters = 0
         """How many asyncio tasks are about to make the job wait. Owned by the handler's event loop."""
         self._closed = False
-        self._running: dict[Future[None], Round | None] = {}
+        self._running: dict[Future[None], tuple[Round | None, RunningStep | None]] = {}
         self._started = 0
 
     @property
@@ -109,13 +110,15 @@ class Attempt:
                 self.ending = ending
 
     @contextmanager
-    def running(self, scope: Round | None, nested: bool = False) -> Iterator[None]:
+    def running(
+        self, scope: Round | None, nested: bool = False, outer: RunningStep | None = None
+    ) -> Iterator[None]:
         """Marks a step that must be stored before the lease ends. A `nested` one helps another to finish."""
         done: Future[None] = Future()
         with self.lock:
             if not nested:
                 self.require_open()
-            self._running[done] = scope
+            self._running[done] = scope, outer
             self._started += 1
         try:
             yield
@@ -124,12 +127,13 @@ class Attempt:
                 del self._running[done]
             done.set_result(None)
 
-    def running_in(self, scope: Round) -> list[Future[None]]:
+    def running_in(self, scope: Round | RunningStep | None) -> list[Future[None]]:
+        """`None` stands for the whole attempt."""
         with self.lock:
-            return [done for done, each in self._running.items() if each is scope]
+            return [done for done, places in self._running.items() if scope is None or scope in places]
 
-    async def let_others_proceed(self) -> None:
-        """Returns when the handler's other asyncio tasks run no step.
+    async def let_others_proceed(self, outer: RunningStep | None = None) -> None:
+        """Returns when the handler's other asyncio tasks run no step, or none inside `outer`.
 
         One of them may be about to request the signal that this task waits for. A task group would also
         cancel their steps as soon as this task raises.
@@ -140,8 +144,7 @@ class Attempt:
             while idle_turns < _IDLE_TURNS:
                 started = self._started
                 await asyncio.sleep(0)
-                with self.lock:
-                    running = list(self._running)
+                running = self.running_in(outer)
                 idle_turns = 0 if running or started != self._started else idle_turns + 1
                 for step in running:
                     await shielded(step)

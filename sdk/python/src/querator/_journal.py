@@ -93,6 +93,7 @@ class Journal:
         """By name, the types that the handler has declared in `saved`."""
         self.blocking_step: tuple[RunningStep, list[Thread]] | None = None
         """The step that the handler's own thread is running, and the threads that are older than it."""
+        self.running_steps: set[RunningStep] = set()
         self._written_count = 0
         self._written_bytes = 0
         self._by_round: dict[tuple[str, int], set[Key]] = {}
@@ -103,6 +104,9 @@ class Journal:
         self.records[key] = record
         if record.get("loop"):
             self._by_round.setdefault((record["loop"], record["round"]), set()).add(key)
+
+    def keys_of(self, scope: Round) -> set[Key]:
+        return self._by_round.get((LOOP_PREFIX + scope.loop, scope.number), set())
 
     def forget(self, finished: Round) -> None:
         for key in self._by_round.pop((LOOP_PREFIX + finished.loop, finished.number), ()):

@@ -15,6 +15,7 @@ from ._policy import require_retired
 from ._step_call import StepCall, in_round, resolved
 from ._step_values import Codec
 from ._steps import begin
+from ._stray_steps import require_none_skipped
 from ._values import annotation_of, require_json_type
 
 _NAME_BYTES_MAX = 128
@@ -84,6 +85,8 @@ async def _run_round(call: StepCall, current: Round, body: Callable[[Any], objec
     call.attempt.require_open()  # The function may have caught the exception of a wait.
     if call.attempt.async_calls:
         call.attempt.async_calls.require_none_dropped(call)
+    if call.attempt.policy.since_0_6:
+        require_none_skipped(call, current)
     await call.journal.rule.flush(call)
     return returned
 

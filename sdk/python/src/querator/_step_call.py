@@ -21,6 +21,7 @@ from ._log import warn_of
 from ._parts import read_value
 from ._payloads import to_json
 from ._step_errors import StepErrors
+from ._stray_steps import has_reached
 from ._verdicts import Reject
 
 if TYPE_CHECKING:
@@ -37,6 +38,9 @@ class RunningStep:
     unwound = False
     """The attempt has ended inside the step, so what the step returns or raises is not its outcome."""
     has_returned = False
+    has_inner_calls = False
+    dropped_call: str | None = None
+    """The name of an async call that the function has made and never awaited."""
 
     def __init__(self, call: StepCall, name: str) -> None:
         self.call = call
@@ -45,6 +49,17 @@ class RunningStep:
         """The stored name of this step, or of the outermost step that contains it."""
         self.inner_errors: list[Exception] = []
         """The errors of the steps inside it. The first becomes its own, whatever its function catches."""
+        self.is_stray = not call.enclosing and running_item.get(None) is not call.item
+        self.stray_errors: list[Exception] = []
+        """The errors of the stray steps that have failed while it ran."""
+
+    def inner_error(self) -> Exception | None:
+        if self.inner_errors:
+            return self.inner_errors[0]
+        for error in self.stray_errors:
+            if has_reached(error, self):
+                return error
+        return None
 
     async def run(self, function: Callable[[], object]) -> object:
         call, journal, value = self.call, self.call.journal, None
@@ -54,8 +69,10 @@ class RunningStep:
             journal.blocking_step = self, threading.enumerate()
         try:
             value = await resolved(call, function())
+            if self.has_inner_calls and call.attempt.policy.since_0_6:
+                await self._finish_inner_steps()
         except BaseException as error:
-            if not self.inner_errors or not _is_unwinding(error):
+            if self.inner_error() is None or not _is_unwinding(error):
                 raise
         finally:
             in_step.reset(token)
@@ -67,10 +84,18 @@ class RunningStep:
             if self.unwound:
                 call.unwind()
         with call.attempt.lock:
-            self.has_returned = not self.inner_errors
-        if self.inner_errors:
-            raise self.inner_errors[0]
+            inner_error = self.inner_error()
+            self.has_returned = inner_error is None
+        if inner_error is not None:
+            raise inner_error
         return value
+
+    async def _finish_inner_steps(self) -> None:
+        """Once this step is stored, no replay reaches the steps inside it."""
+        while running := self.call.attempt.running_in(self):
+            await self.call.answer(running[0])
+        if self.dropped_call is not None:
+            self.call.reject_unawaited(self.dropped_call)
 
 
 def _is_unwinding(error: BaseException) -> bool:
@@ -103,6 +128,8 @@ class StepCall:
         self.enclosing: RunningStep | None = self._callers_step()
         self.round: Round | None = self.enclosing.call.round if self.enclosing else self._callers_round()
         self._claimed: list[Key] = []
+        if self.enclosing:
+            self.enclosing.has_inner_calls = True
 
     def _new_journal(self) -> Journal:
         journal = Journal(StepErrors() if self.attempt.policy.since_0_6 else CaughtErrors())
@@ -159,7 +186,7 @@ class StepCall:
         key, names = (name if signal else self.stored_name(name), signal), self.journal.names
         if not self.enclosing or self.enclosing.unwound:  # A step that is finishing can still save.
             self.attempt.require_open()
-        elif self.enclosing.inner_errors:
+        elif self.enclosing.inner_error() is not None:
             self.attempt.has_refused_call = True
             raise Suspended
         if self.round and self.round.ended and not self.enclosing:
@@ -280,6 +307,9 @@ class StepCall:
     def reject_unstorable(self, name: str, problem: object) -> NoReturn:
         """Each retry would repeat the step's effect and fail again."""
         self.reject(f"the step {name!r} has run, but its value cannot be stored: {problem}")
+
+    def reject_unawaited(self, name: str) -> NoReturn:
+        self.reject(f"the step or wait {name!r} was never awaited; add await, and redrive the job")
 
     def reject(self, reason: str) -> NoReturn:
         """Rejects the job, whatever the handler catches."""

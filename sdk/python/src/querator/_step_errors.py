@@ -18,6 +18,7 @@ from ._log import warn_of
 from ._payloads import to_json
 from ._retries import step_delay
 from ._step_failure import StepFailure, failure_of, write_failure
+from ._stray_steps import STRAY, enter, note_error, require_none_skipped
 from ._verdicts import GiveBack, Reject, RetryLater, Verdict, verdict_of
 
 if TYPE_CHECKING:
@@ -44,6 +45,7 @@ class StepErrors(ErrorRule):
         call, name, handled = step.call, step.name, sys.exc_info()[1]
         if (rejection := _record(call, name).get("rejection")) is not None:
             return Rejected(rejection)  # A crash came between the two writes of the rejection.
+        outer_steps = enter(step)
         try:
             return await step.run(function)
         except Reject as own:
@@ -51,19 +53,27 @@ class StepErrors(ErrorRule):
             return await _reject(call, name, own, handled)
         except Exception as error:
             failure = failure_of(error, call.attempt.policy.failure_body, handled)
+            failed = _FailedStep(call, name, error, failure)
+            if not attempts:
+                self._fail(*failed)
+            if stray := note_error(step, error, outer_steps):
+                await _write(call, name, _described(failed, stray))
             if attempts:
                 call.item.raise_if_cancelled()
-                return await _count(_FailedStep(call, name, error, failure), attempts)
-            self._fail(call, name, error, failure)
+                return await _count(failed, attempts)
             raise
         except BaseException as interruption:
             self.interrupt(call, name, interruption)
             raise
+        finally:
+            with call.attempt.lock:
+                call.journal.running_steps.remove(step)
 
     def interrupt(self, call: StepCall, name: str, cause: BaseException) -> None:
         """Nobody knows whether an interrupted step has had its effect, so no fallback may follow it."""
-        has_ended = call.item.cancelled or call.attempt.has_failed_step or call.attempt.ending is not None
-        if not (has_ended or isinstance(cause, Suspended)):
+        # An enclosing step would still be stored after the attempt has ended.
+        has_ended = not call.enclosing and (call.attempt.has_failed_step or call.attempt.ending is not None)
+        if not (has_ended or call.item.cancelled or isinstance(cause, Suspended)):
             error = RuntimeError(
                 f"the step {name!r} was interrupted by {type(cause).__name__}; put a timeout or a race "
                 "inside the step's function, and let concurrent steps finish, as asyncio.gather does"
@@ -86,6 +96,7 @@ class StepErrors(ErrorRule):
             self._inherited.require_caught(call, raised)
         elif call.attempt.ending is None:
             self.note_call(call, "")
+            require_none_skipped(call)
         return raised
 
     async def _end_with_error(self, call: StepCall, raised: BaseException | None) -> BaseException:
@@ -131,9 +142,12 @@ def _record(call: StepCall, name: str) -> Json:
     return call.stored_value(prefixed(ATTEMPTS_PREFIX, name)) or {}
 
 
-def _described(failed: _FailedStep) -> Json:
+def _described(failed: _FailedStep, stray: Json | None = None) -> Json:
+    earlier = _record(failed.call, failed.name)
+    stray = stray or earlier.get(STRAY)
     return {
-        "count": _record(failed.call, failed.name).get("count", 0),
+        **({STRAY: stray} if stray else {}),
+        "count": earlier.get("count", 0),
         "error": storable_text(describe(failed.error)),
         "failure": write_failure(failed.failure),
     }

@@ -36,7 +36,7 @@ async def once(
         message = "a step does not run because its job is cancelled"
         warn_of(call.item, f"{message}; clean up without a step, or in a failure handler", step=name)
     wanted = value_type(call, function, returns)
-    with call.attempt.running(call.round, nested=True):
+    with call.attempt.running(call.round, nested=True, outer=call.enclosing):
         await begin(call, name)
         with repeatable(call):
             call.journal.rule.replay(call, name)
