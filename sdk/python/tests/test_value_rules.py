@@ -12,11 +12,12 @@ from typing import Any, TypedDict
 from uuid import UUID
 from zoneinfo import ZoneInfo
 
+import httpx
 import pytest
 from pydantic import BaseModel, ConfigDict, Field
 from support import error_of, until
 
-from querator import Again, Done, Item, Reject, Tasks, Worker, current_item
+from querator import Again, Client, Done, Item, Reject, Tasks, Worker, current_item
 from querator._strict import warn_once
 from querator.testing import Simulation, run_item
 
@@ -247,8 +248,24 @@ def test_a_new_field_of_a_state_is_carried_over_unless_it_looks_renamed(wanted, 
     assert (simulation.client.result("jobs", job.id), len(seen)) == (True, rounds)
 
 
-def test_a_node_keeps_an_unreadable_job_until_its_queue_would_expire_it(client, queue):
-    tasks = Tasks(queue, client=client, keep=600, expire_timeout=7200, strict="0.6")
+class WithoutQueueInfo(httpx.AsyncBaseTransport):
+    async def handle_async_request(self, request):
+        if request.url.path.endswith("queues.info"):
+            return httpx.Response(403, json={"code": 403, "message": "forbidden"})
+        async with httpx.AsyncHTTPTransport() as transport:
+            response = await transport.handle_async_request(request)
+            await response.aread()
+            return response
+
+
+@pytest.fixture(params=[None, WithoutQueueInfo()], ids=["allowed", "forbidden"])
+def workers_client(request, url):
+    with Client(url, transport=request.param) as client:
+        yield client
+
+
+def test_a_node_keeps_an_unreadable_job_until_its_queue_would_expire_it(client, workers_client, queue):
+    tasks = Tasks(queue, client=workers_client, keep=600, expire_timeout=7200, strict="0.6")
     tasks.task(name="order")(lambda: None)
     client.put_queue(queue, keep=600)
     job, hours = tasks.job(client.produce(queue, {"coupon": 1}, kind="order").id), iter(range(9))
