@@ -156,7 +156,7 @@ abstract class CountingContract extends ContractPart {
     long[] dueTimes = {NOW, Subqueue.MIN - 1, ItemHead.READY, Subqueue.MIN, ItemHead.NEVER};
     List<StoredItem> items = new ArrayList<>();
     for (long dueAt : dueTimes) {
-      for (int attempts : new int[] {0, 2}) {
+      for (int attempts : new int[] {0, 1, 2}) {
         long ready = Position.ready(opened.epoch(), items.size());
         long position = dueAt == ItemHead.READY ? ready : Position.notReady(ready);
         items.add(
@@ -169,7 +169,7 @@ abstract class CountingContract extends ContractPart {
 
     PositionRange all = new PositionRange(Long.MIN_VALUE, Long.MAX_VALUE);
     try (Counting counting = store().count(opened, all, BASE)) {
-      assertThat(counting.await()).isEqualTo(new Counting.Counts(10, 0, 2));
+      assertThat(counting.await()).isEqualTo(new Counting.Counts(15, 0, 4));
     }
   }
 }

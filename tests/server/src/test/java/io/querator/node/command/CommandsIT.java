@@ -605,6 +605,17 @@ final class CommandsIT {
   }
 
   @Test
+  void redrivesOnlyItemsThatHaveBeenDeadLongEnough() {
+    user.ok("queues create aging");
+    user.ok("produce aging a");
+    user.run("work aging -n 1 -o json -- sh -c", "exit 65").with(3);
+    await().atMost(User.PATIENCE).until(() -> user.items("aging-dead", "id").size() == 1);
+
+    assertThat(user.ok("redrive aging-dead --older-than 1h").out()).startsWith("moved 0 items");
+    assertThat(user.ok("redrive aging-dead --older-than 1ms").out()).startsWith("moved 1 item");
+  }
+
+  @Test
   void redrivesByTheExactErrorOnRequest() {
     user.ok("queues create exact");
     user.ok("produce exact 1 12");
