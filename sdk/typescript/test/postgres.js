@@ -7,13 +7,14 @@ import { join } from "node:path";
 const NOBODY = 65534;
 const DEBIAN = "/usr/lib/postgresql";
 
-const { QUERATOR_TEST_POSTGRES_BIN, PATH } = process.env;
+const { CI, QUERATOR_TEST_POSTGRES_BIN, PATH } = process.env;
 const versions = existsSync(DEBIAN) ? readdirSync(DEBIAN).map((version) => join(DEBIAN, version, "bin")) : [];
 const bin = [QUERATOR_TEST_POSTGRES_BIN, ...versions, ...PATH.split(":")].find(
   (each) => each && existsSync(join(each, "initdb")),
 );
 
 export const skip = !bin && "install PostgreSQL, or set QUERATOR_TEST_POSTGRES_BIN";
+if (skip && CI) throw new Error(`CI must run the database tests; ${skip}`);
 
 export function startPostgres() {
   const host = mkdtempSync(join(tmpdir(), "querator-"));
