@@ -2,7 +2,7 @@
 export { Tasks } from "./tasks/tasks.js";
 export type { Task, TaskHandler, JobOptions } from "./tasks/task.js";
 export type { TaskOptions } from "./tasks/task-options.js";
-export type { Failed, FailureOptions } from "./tasks/failed.js";
+export type { Failed, FailedWithSignals, FailureOptions } from "./tasks/failed.js";
 export { TaskWorker } from "./tasks/task-worker.js";
 export type { Job } from "./tasks/job.js";
 export type { StandardSchema } from "./tasks/schemas.js";

@@ -53,16 +53,17 @@ export interface StepFailure {
 }
 
 /** The errors that were passed to `Reject` in place of a text. */
-const reasons = new WeakMap<Reject, unknown>();
+const reasons = new WeakMap<Error, unknown>();
 
 /** Throw it to move the item to the dead-letter queue. A queue without a dead-letter queue deletes the item. */
-export class Reject extends Error {
+export class Reject<F = unknown> extends Error {
   override name = "Reject";
   /**
    * With `strict: "0.6"`, a step's rejection has this in place of a cause. It describes the step's last error, or the cause
-   * of the `Reject` that its work threw, and is the same in the first run and in a replay.
+   * of the `Reject` that its work threw, and is the same in the first run and in a replay. It is a `StepFailure` after
+   * `instanceof Reject`, which makes `F` `any`, and in a `Reject<StepFailure>`. A subclass can give it a type of its own.
    */
-  declare failure?: StepFailure;
+  declare failure?: 0 extends 1 & F ? StepFailure : F;
 
   /** `reason` is a text or the error that you caught. */
   constructor(reason: unknown = "", options?: { cause?: unknown }) {

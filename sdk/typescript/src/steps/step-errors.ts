@@ -69,7 +69,7 @@ export class StepErrors implements ErrorRules {
   #failureBehind(thrown: Reject): StepFailure | undefined {
     const { rejections, links } = this.context;
     const cause = rejections.has(thrown) ? thrown : causeOf(thrown);
-    if (rejections.has(cause as object)) return (cause as Reject).failure;
+    if (rejections.has(cause as object)) return (cause as Reject<StepFailure>).failure;
     return cause === undefined || cause === null ? undefined : failureOf(cause, links.rules.failureBody);
   }
 

@@ -30,7 +30,7 @@ export interface FailureLink {
   context: () => StepContext;
 }
 
-/** A job that has died or was cancelled, as the handler of `Task.onFailure` gets it. Its methods make no calls. */
+/** A job that has died or was cancelled. Its methods make no calls. */
 export interface Failed<P = unknown> {
   /** The id that the producer got. */
   readonly id: string;
@@ -55,16 +55,20 @@ export interface Failed<P = unknown> {
   saved<V, F = V>(this: void, name: string, fallback: F, options: ValueOptions<V>): V | F;
   /** With a `fallback`, the value has its type. */
   saved<V>(this: void, name: string, fallback: V): V;
-  /** The value of a signal that was sent to the job. It is `fallback` if none has arrived in time. */
-  signal<V = unknown>(this: void, name: string): V | undefined;
-  /** With a `fallback`, the value has its type. */
-  signal<V>(this: void, name: string, fallback: V): V;
   /**
    * The idempotency key that the failed job had for a step. For a step in a loop, name the `loop` to get the key of its
    * unfinished round. If that loop has not started or has ended, no step has used the key. Without `loop`, this throws a
    * `Reject` if the step is recorded only in a loop.
    */
   stepKey(this: void, name: string, options?: { loop?: string }): string;
+}
+
+/** What the handler of `Task.onFailure` gets. */
+export interface FailedWithSignals<P = unknown> extends Failed<P> {
+  /** The value of a signal that was sent to the job. It is `fallback` if none has arrived in time. */
+  signal<V = unknown>(this: void, name: string): V | undefined;
+  /** With a `fallback`, the value has its type. */
+  signal<V>(this: void, name: string, fallback: V): V;
 }
 
 /** Options of a failure handler. */
@@ -83,7 +87,10 @@ export function decodeIfPossible(item: Item): unknown {
 }
 
 /** `check` returns the task's arguments, or throws. */
-export async function readFailed<P>(item: Item, check: (payload: unknown) => P | Promise<P>): Promise<Failed<P>> {
+export async function readFailed<P>(
+  item: Item,
+  check: (payload: unknown) => P | Promise<P>,
+): Promise<FailedWithSignals<P>> {
   const link = (item as { [FAILURE]?: FailureLink })[FAILURE];
   if (!link) throw new Reject(`only the queue can add jobs of the kind '${item.kind}'; this one names no failed job`);
   const { id = "", reason, error = "" } = link.job;

@@ -12,7 +12,7 @@ import { outboxRow, type OutboxRow } from "../outbox.js";
 import { Done, Split, type NextItem } from "../outputs.js";
 import { decode } from "../payloads.js";
 import type { Schedule } from "../schedules.js";
-import { decodeIfPossible, readFailed, type Failed, type FailureOptions } from "./failed.js";
+import { decodeIfPossible, readFailed, type FailedWithSignals, type FailureOptions } from "./failed.js";
 import { PayloadCheck } from "./payload-check.js";
 import { HANDLER_SUFFIX } from "./registration.js";
 import { checkDefinition, isPeriodic, isRetried, taskLimits, type TaskOptions } from "./task-options.js";
@@ -136,7 +136,10 @@ export class Task<P, R = unknown, PO = Stored<P>, RO = Stored<R>> {
    * when it starts, and rejects if it cannot. The queue needs `keepMs`. It adds one job of the kind `KIND.on_failure` for
    * each failure. `item` is that job, which has the queue's retries and steps of its own.
    */
-  onFailure(work: (failed: Failed<PO>, item: JobItem) => unknown, options: FailureOptions = {}): TaskHandler {
+  onFailure(
+    work: (failed: FailedWithSignals<PO>, item: JobItem) => unknown,
+    options: FailureOptions = {},
+  ): TaskHandler {
     checkHandler(work);
     checkOptions("the options of onFailure", options, { final: true });
     const { final = false } = options;

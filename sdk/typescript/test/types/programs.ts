@@ -1,6 +1,6 @@
 // Right programs compile. A line after `@ts-expect-error` is a wrong program, and tsc fails if it accepts that line.
 import { Again, Done, Reject, Tasks, TaskWorker, withSchema, Worker } from "querator";
-import type { Handler, Item, Job, JobItem } from "querator";
+import type { Failed, Handler, Item, Job, JobItem, StepFailure } from "querator";
 import { FakeQueue } from "querator/testing";
 import * as v from "valibot";
 import { z } from "zod";
@@ -125,7 +125,27 @@ quoting.handler(async (_, item) => {
   has<string>()(note);
 });
 quoting.onFailure((failed) => has<Quote | null>()(failed.saved("quote", null, { schema: Quote })));
-has<number | undefined>()(new Reject().failure?.status);
+quoting.onFailure((failed) => has<number>()(failed.signal<number>("paid", 0)));
+declare const caught: unknown, error: Error;
+if (caught instanceof Reject) has<StepFailure | undefined>()(caught.failure);
+if (error instanceof Reject) has<number | undefined>()(error.failure?.status);
 new Worker("plain", { strict: "0.6", inTransaction: () => false });
 // @ts-expect-error -- an unknown version
 new Tasks("quotes", { strict: "0.7" });
+
+// The subclasses and mocks of programs for version 0.5.0 still fit.
+class Declined extends Reject {
+  failure = "no funds";
+}
+export const rejection: Reject = new Declined();
+if (caught instanceof Declined) has<string>()(caught.failure);
+export const mock: Failed<null> = {
+  id: "1",
+  reason: "rejected",
+  error: "",
+  payload: null,
+  finished: () => true,
+  saved: <V>(_: string, fallback?: V) => fallback,
+  stepKey: (name) => name,
+};
+quoting.onFailure((failed: Failed) => failed.id);
