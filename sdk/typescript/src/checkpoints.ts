@@ -129,7 +129,7 @@ export interface Steps {
   save(this: void, name: string, value: unknown, options?: ValueOptions): Promise<void>;
   /** With a schema, it resolves to the schema's output, or to `fallback`. */
   saved<V, F = V>(this: void, name: string, fallback: F, options: ValueOptions<V>): Promise<V | F>;
-  /** The value that `save` stored last, or `fallback`. */
+  /** The value that `save` stored last, or `fallback`. It also reads a step's value, or throws that step's `Reject`. */
   saved<V>(this: void, name: string, fallback: V): Promise<V | Stored<V>>;
   /** Resolves to true if the signal has arrived, which ends the pause early. You can still receive it with `waitFor`. */
   pause(this: void, name: string, until: number | Date, options: { signal: string }): Promise<boolean>;

@@ -3,9 +3,9 @@ import assert from "node:assert/strict";
 import { test } from "node:test";
 import { setImmediate as nextTurn } from "node:timers/promises";
 import { GiveBack, Reject, RetryLater, Tasks, TaskWorker, Worker } from "querator";
-import { runItem } from "querator/testing";
+import { FakeQueue, runItem } from "querator/testing";
 import { nodeTest, processWarnings, recorder, until } from "./support.js";
-import { strictTest } from "./worlds.js";
+import { redrive, strictTest } from "./worlds.js";
 
 const strict = "0.6";
 const throws = (error) => () => Promise.reject(error);
@@ -99,6 +99,40 @@ for (const [name, work] of Object.entries({
   });
 }
 
+for (const [ending, end] of Object.entries({ returns: () => 1, fails: fail, rejects: refuse })) {
+  test(`a step that loses a race and then ${ending} rejects the job`, async () => {
+    const race = async (item) => {
+      let respond;
+      const response = new Promise((resolve) => (respond = resolve));
+      await Promise.race([item.once("card", () => response.then(end)), nextTurn()]);
+      await item.once("invoice", () => 1);
+      setImmediate(respond);
+    };
+    for (const work of [race, (item) => item.loop("rounds", () => race(item), 0)]) {
+      const { action, error } = await run(work);
+      assert.match(`${action}: ${error}`, /^reject: .*timeout inside the step.*'card' was still running/);
+    }
+  });
+}
+
+test("inner steps can race, and Promise.all can end at a rejection", async () => {
+  const steps = (item, first) => [item.once("a", first), item.once("b", () => nextTurn().then(nextTurn))];
+  assert.equal((await run((item) => item.once("outer", () => Promise.race(steps(item, String))))).action, "complete");
+  assert.equal((await run((item) => Promise.all(steps(item, refuse)).catch(String))).action, "complete");
+});
+
+test("a forgotten await causes a warning even if its step succeeds", async (t) => {
+  const warnings = processWarnings(t);
+  const order = (awaitsLater) => async (item) => {
+    const charge = item.once("charge", String);
+    await item.once("ship", () => nextTurn());
+    if (awaitsLater) await charge;
+  };
+  await runItem(order(true), 1, { strict, kind: "careful" });
+  await runItem(order(false), 1, { strict, kind: "careless" });
+  assert.match(warnings.join("\n"), /^a handler of 'careless' did not await a step.*$/);
+});
+
 test("a call can be awaited later, and a wait can be caught", async () => {
   const later = async (item) => {
     const calls = [item.once("a", refuse), Promise.all([item.once("b", refuse)])];
@@ -153,4 +187,54 @@ nodeTest("child processes follow the worker's rules", async ({ client, newQueue,
   assert.deepEqual([logger.find(/step failed/).length, logger.find(/tried to continue/).length], [2, 1]);
   await client.produce(queue, 1, { kind: "changed" });
   await until(() => logger.find(/the step 'quote' does not fit/).length > 0);
+});
+
+test("a renamed step takes over the rejection of the old name", async () => {
+  const fake = new FakeQueue();
+  const task = new Tasks("q", { strict, keepMs: 600_000, client: fake.client }).task("t");
+  const deploy = (work, options) => fake.run(new TaskWorker([task.handler((_, item) => work(item))]), options);
+  const job = await task.enqueue({});
+  const order = (charge) => async (item) => {
+    const declined = await charge(item).catch(({ failure }) => failure);
+    await item.waitFor("go");
+    return declined.type === "RangeError" ? "cancelled" : item.once("ship", () => "shipped");
+  };
+  await deploy(order((item) => item.once("charge", fail, { attempts: 1 })));
+  await job.signal("go");
+  await deploy(
+    order((item) => item.saved("charge", null).then((old) => item.once("pay", () => old ?? assert.fail()))),
+    { compareReplays: true },
+  );
+  assert.equal(await job.result(), "cancelled");
+});
+
+test("an incomplete copy of an earlier mode's error cannot lead the job to another step", async (t) => {
+  processWarnings(t);
+  const decline = throws(Object.assign(new Error("declined"), { status: 402, details: new Map() }));
+  const shipping = t.mock.fn();
+  const ship = (item) => item.once("ship", shipping);
+  const inRound = (work) => (item) => item.loop("rounds", () => work(item), 0);
+  for (const place of [(work) => work, inRound]) {
+    for (const otherwise of [ship, () => "paid"]) {
+      const fake = new FakeQueue();
+      const define = (mode) => new Tasks("q", { strict: mode, keepMs: 600_000, client: fake.client }).task("t");
+      const deploy = (mode, isDeclined) => {
+        const order = place(async (item) => {
+          if (!(await item.once("card", decline).catch(isDeclined))) return otherwise(item);
+          await item.once("invoice", String);
+          return item.waitFor("go");
+        });
+        return fake.run(new TaskWorker([define(mode).handler((_, item) => order(item))]));
+      };
+      const job = await define(true).enqueue({});
+      await deploy(true, (error) => error.details);
+      await job.signal("go", "invoiced");
+      await deploy(strict, (error) => error.details);
+      await assert.rejects(job.result(), /incomplete copy.*'card'.*'invoice' no longer follows/);
+      await redrive(fake.client, "q-dead", { resume: true });
+      await deploy(strict, (error) => error.status === 402);
+      assert.equal(await job.result(), "invoiced");
+    }
+  }
+  assert.equal(shipping.mock.callCount(), 0);
 });

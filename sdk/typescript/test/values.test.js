@@ -298,7 +298,15 @@ test("a step whose value does not fit its schema does not run again after a resu
 test("a loop that ends with its state keeps the fields of newer code", async (t) => {
   processWarnings(t);
   const schema = z.object({ n: z.number() });
-  for (const options of [{ schema }, { schema, resultSchema: schema }]) {
+  class State {}
+  IsInt()(State.prototype, "n");
+  const schemaOf = fromGuide("schemaOf", { plainToInstance, validateSync });
+  for (const options of [
+    { schema },
+    { schema, resultSchema: schema },
+    { schema: schemaOf(State) },
+    { schema: schemaOf(State), resultSchema: schemaOf(State) },
+  ]) {
     const { job, deploy } = await deployable();
     const poll = (known) => (item) =>
       item.loop("poll", ({ n }) => item.waitFor("go").then(() => ({ n })), { n: 1, refunded: true }, known);
@@ -306,4 +314,14 @@ test("a loop that ends with its state keeps the fields of newer code", async (t)
     await job.signal("go");
     assert.deepEqual((await deploy(poll(options))).records["querator:loop:poll"], { n: 1, refunded: true });
   }
+});
+
+test("the guide's schema names a decimal that an earlier deploy has not stored", async (t) => {
+  processWarnings(t);
+  const { job, deploy } = await deployable();
+  const order = (schema) => (item) =>
+    item.once("quote", () => ({ until: "2027-01-01", sum: "9.5" }), { schema }).then(() => item.waitFor("go"));
+  await deploy(order());
+  await job.signal("go");
+  assert.match((await deploy(order(fromGuide("Quote", { z, Decimal })))).unreadable, /total is missing/);
 });

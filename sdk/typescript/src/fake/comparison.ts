@@ -79,6 +79,8 @@ class StraightRun {
       save: (name: string, value: unknown) => Promise.resolve(this.#save(name, value)),
       saved: (name: string, fallback: unknown, options?: ValueOptions) => {
         const stored = this.#saved.get(scope().storedName(name)) ?? this.#saved.get(name);
+        const rejection = stored && this.recording.savedRejections.get(stored.name);
+        if (rejection) return quiet(Promise.reject(rejection));
         return Promise.resolve(stored ? this.#read(stored, new Shape(options)) : fallback);
       },
       stepKey: (name: string) => scope().stepKey(run, name),

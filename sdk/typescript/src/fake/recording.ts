@@ -3,7 +3,7 @@ import type { Attempt } from "../attempt.js";
 import type { Checkpoint } from "../messages.js";
 import type { Scope } from "../steps/scope.js";
 import { copyOf } from "../values/objects.js";
-import { attempt } from "../verdicts.js";
+import { attempt, Reject } from "../verdicts.js";
 
 /** The methods whose outcomes come from outside the handler. */
 export const RECORDED = ["once", "gather", "pause", "waitFor", "waitForAny"] as const;
@@ -38,6 +38,8 @@ type Method = (...values: unknown[]) => Promise<unknown>;
 /** What the steps and waits of one job have returned to its handler. `compareReplays` needs it. */
 export class Recording {
   readonly calls = new Map<string, RecordedCall>();
+  /** What `saved` has thrown for the steps that were rejected, by their stored names. */
+  readonly savedRejections = new Map<string, Reject>();
   #ofAttempt: RecordedCall[] = [];
   #finished = 0;
 
@@ -70,7 +72,14 @@ export class Recording {
       };
       Object.assign(item, { [method]: recording });
     }
-    const { save, loop } = item;
+    const { save, saved, loop } = item;
+    const recordingSaved = (name: string, ...values: unknown[]) => {
+      const [outcome, inScope] = [(saved as Method)(name, ...values), branches.scope.storedName(name)];
+      void Promise.prototype.then.call(outcome, undefined, (error: unknown) => {
+        if (error instanceof Reject) this.savedRejections.set(records.steps.has(inScope) ? inScope : name, error);
+      });
+      return outcome;
+    };
     item.save = (name, value, options) => {
       attempt(() => enclosingCall.getStore()?.saves.set(name, copyOf(value)));
       return save(name, value, options);
@@ -82,7 +91,7 @@ export class Recording {
       };
       return (loop as Method)(name, recording, ...values);
     };
-    Object.assign(item, { loop: recordingLoop });
+    Object.assign(item, { saved: recordingSaved, loop: recordingLoop });
   }
 
   /** A failed attempt may have taken a path of its own, such as an alert, and its failed steps run again. */

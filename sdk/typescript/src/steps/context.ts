@@ -54,6 +54,7 @@ export class StepContext {
   async prepare(step: string): Promise<void> {
     this.#checkNotCancelled(step);
     await Promise.all([this.records.load(), this.errors.tracker?.beforeCall(step)]);
+    this.errors.guard?.noteCall(step);
     this.#checkNotCancelled(step);
   }
 

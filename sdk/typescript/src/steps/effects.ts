@@ -55,6 +55,7 @@ export class Effects {
 
   async execute(call: StepCall, work: Work, shape: Shape, attempts?: number): Promise<Checkpoint> {
     if (this.context.links.rules.inTransaction) await this.#checkNoTransaction(call.name);
+    if (this.context.errors.guard) await this.context.errors.guard.check();
     this.checkRoom(call.name);
     this.context.errors.tracker?.note("running");
     this.#executing++;
@@ -108,6 +109,9 @@ export class Effects {
     item.signal.throwIfAborted();
     const stored = records.steps.get(scope.storedName(name)) ?? records.steps.get(name);
     if (!stored) return fallback;
+    if (stored.rejected && this.context.isCurrent) {
+      throw this.#rejectionOf({ scope: stored.name === name ? outside : scope, name, number: 1 }, stored.value);
+    }
     // No other worker could help with a value that this attempt has saved, so a misfit rejects the job.
     if (shape.schema && scope.saves.has(name)) await values.encode(name, records.decode(stored), shape);
     return values.restore(`the saved value '${name}'`, records.decode(stored), shape);

@@ -29,6 +29,7 @@ export interface AttemptsRecord {
 export interface ErrorRules {
   /** Only the earlier modes follow what a handler does after an error. */
   readonly tracker?: Tracker;
+  readonly guard?: PathGuard;
   /** Throws a copy of the error that an earlier mode has stored for this call, if there is one. */
   replay(call: StepCall): void;
   /** Resolves to the text of the rejection that becomes the step's outcome. If there is none, it throws. */
@@ -39,6 +40,13 @@ export interface ErrorRules {
   countsAfterHalt(thrown: unknown): boolean;
   /** Throws unless the job can wait or complete. `original` is the handler's error, before any middleware replaced it. */
   end(thrown: Thrown | undefined, original: Thrown | undefined): Promise<void>;
+}
+
+/** With 0.6, keeps a job on the path that it took after an error which an earlier mode has stored. */
+export interface PathGuard {
+  noteCall(name: string): void;
+  /** Call it before the job advances. It halts the attempt with a rejection if the handler has left that path. */
+  check(): Promise<void>;
 }
 
 export interface Tracker {

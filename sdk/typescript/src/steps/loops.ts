@@ -3,7 +3,7 @@ import { Again, type LoopOptions } from "../checkpoints.js";
 import { checkName } from "../checks.js";
 import type { Checkpoint } from "../messages.js";
 import { checkOptions } from "../options.js";
-import { isPlainObject, type Fields } from "../values/objects.js";
+import { isObject, isPlainObject, type Fields } from "../values/objects.js";
 import { Shape, unknownText, VALUE_OPTIONS } from "../values/shape.js";
 import { absentFields } from "../values/unknown-fields.js";
 import type { StepContext } from "./context.js";
@@ -30,7 +30,7 @@ export class Loops {
 
   /** Only its writes count as running calls, because a wait in its body waits for all of those. */
   async loop(name: string, body: Body, initial: unknown, options: LoopOptions): Promise<unknown> {
-    const { branches, records, values, awaits } = this.context;
+    const { branches, records, values, awaits, errors } = this.context;
     const shapes = loopShapes(options);
     let stored = await branches.start<Checkpoint>(() => this.#begin(name, body, initial, shapes.state));
     let carried: Fields | undefined;
@@ -42,7 +42,8 @@ export class Loops {
         await awaits.finish(scope);
         while (scope.running.size > 0) await Promise.all(scope.running);
         scope.ended = true;
-        carried = added && (returned instanceof Again || isState(returned, state, options)) ? added : undefined;
+        if (errors.guard && !branches.halt) await errors.guard.check();
+        carried = added && (returned instanceof Again ? added : carriedByResult(added, returned, state, options));
         stored = await branches.start(() => this.#advance(scope, returned, shapes, carried));
       }
       const result = records.decode(stored);
@@ -113,8 +114,10 @@ export class Loops {
   }
 }
 
-/** Whether a loop has ended with its state as its result. */
-function isState(result: unknown, state: unknown, { schema, resultSchema }: LoopOptions): boolean {
-  if (resultSchema) return resultSchema === schema;
-  return isPlainObject(result) && isPlainObject(state) && Object.keys(state).every((field) => field in result);
+/** A result carries the fields of newer code if it is the state, which means that it has the state's schema or fields. */
+function carriedByResult(added: Fields, result: unknown, state: unknown, options: LoopOptions): Fields | undefined {
+  if (!isObject(result) || !isObject(state)) return undefined;
+  const hasFields = Object.keys(state).every((field) => state[field] === undefined || field in result);
+  if (!hasFields && options.resultSchema !== options.schema) return undefined;
+  return Object.fromEntries(Object.entries(added).filter(([field]) => result[field] === undefined));
 }

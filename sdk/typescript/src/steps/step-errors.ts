@@ -17,14 +17,14 @@ export class StepErrors implements ErrorRules {
   readonly #failed: (Thrown & { call: StepCall })[] = [];
   /** The one that ends the attempt, with the `Error` that stands for it in `Branches`. */
   #ending?: Thrown & { halt: Error };
-  readonly #copies: StoredCopies;
+  readonly guard: StoredCopies;
 
   constructor(private readonly context: StepContext) {
-    this.#copies = new StoredCopies(context.records);
+    this.guard = new StoredCopies(context.records, context.branches);
   }
 
   replay(call: StepCall): void {
-    this.#copies.replay(call);
+    this.guard.replay(call);
   }
 
   async stepFailed(call: StepCall, thrown: unknown, attempts: number | undefined): Promise<string> {
@@ -52,10 +52,11 @@ export class StepErrors implements ErrorRules {
   }
 
   async end(thrown: Thrown | undefined, original: Thrown | undefined): Promise<void> {
+    if (!thrown && !this.context.branches.failure) await this.guard.check();
     const { failure } = this.context.branches;
     if (overridesHandler(failure)) throw failure;
     if (this.#failed.length > 0) await this.#explain();
-    if (thrown && !failure) this.#copies.checkNotEscaped(original!.error);
+    if (thrown && !failure) this.guard.checkNotEscaped(original!.error);
     if (thrown) throw thrown.error;
     if (failure) throw failure === this.#ending?.halt ? this.#ending.error : failure;
   }

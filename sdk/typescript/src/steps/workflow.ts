@@ -24,7 +24,8 @@ export class Workflow {
     this.steps = {
       once: (name: string, work: () => unknown, options = {}) => {
         this.#warnIfLate();
-        return this.#start(name, () => effects.once(name, work, options));
+        const outcome = context.branches.start(() => effects.once(name, work, options));
+        return context.awaits.watchStep(name, outcome);
       },
       save: (name, value, options = {}) => this.#start(name, () => effects.save(name, value, options)),
       saved: (name: string, fallback: unknown, options: object = {}) =>

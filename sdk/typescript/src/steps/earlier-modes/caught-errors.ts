@@ -6,7 +6,7 @@ import { mayStayUnhandled } from "../unhandled.js";
 import { copyError, isCompleteCopy, storeError, type StoredError } from "./error-copies.js";
 
 /** `final` means that the job has waited since. `next` is the name of the call that came after the error. */
-type FailureRecord = StoredError & { final?: boolean; next?: string };
+export type FailureRecord = StoredError & { final?: boolean; next?: string };
 
 interface Failure {
   call: StepCall;
