@@ -93,10 +93,16 @@ class RelocationsTest {
 
   private static boolean complete(TestService service, ItemId id) {
     ServedQueue queue = service.find("q");
-    Outcome<?> outcome;
-    do {
-      outcome = queue.complete(slot(queue), new Complete(List.of(id)), service.soon());
-    } while (outcome.equals(new NotExecuted<>(Reason.MOVED)));
+    Outcome<?> outcome =
+        await()
+            .pollInSameThread()
+            .pollDelay(Duration.ZERO)
+            .pollInterval(Duration.ofMillis(5))
+            .dontCatchUncaughtExceptions()
+            .atMost(Duration.ofSeconds(30))
+            .until(
+                () -> queue.complete(slot(queue), new Complete(List.of(id)), service.soon()),
+                answer -> !answer.equals(new NotExecuted<>(Reason.MOVED)));
     return outcome.equals(new Done<>(List.of()));
   }
 
@@ -328,7 +334,7 @@ class RelocationsTest {
   void servesASealedPartitionWhenItsOwnerHasGoneAndLetsTheOldCopyNotIntoCharge() {
     CountDownLatch sealed = new CountDownLatch(1);
     CountDownLatch goOn = new CountDownLatch(1);
-    AtomicBoolean tookCharge = new AtomicBoolean();
+    CompletableFuture<Boolean> tookCharge = new CompletableFuture<>();
     AtomicBoolean hangs = new AtomicBoolean(true);
     try (TestService hung = service()) {
       queue(hung);
@@ -338,25 +344,27 @@ class RelocationsTest {
         if (publishes(queue) && hangs.getAndSet(false)) {
           sealed.countDown();
           awaitUninterruptibly(goOn);
-          tookCharge.set(change.getAsBoolean());
-          return tookCharge.get();
+          tookCharge.complete(change.getAsBoolean());
+          return tookCharge.join();
         }
         return change.getAsBoolean();
       });
       move(hung, "second");
       awaitUninterruptibly(sealed);
+      secondPower.off(); // Otherwise, the next owner could repeat the move before the test looks.
 
       try (TestService next = service()) {
         awaitServedOn(next, "first");
         produce(next, items(10, 20));
         goOn.countDown();
 
+        assertThat(tookCharge).succeedsWithin(Duration.ofSeconds(30)).isEqualTo(false);
         assertThat(complete(next, leased.getFirst().id())).isTrue();
         assertThat(drain(next)).isEqualTo(items(1, 20));
-        assertThat(tookCharge).isFalse();
       }
     }
-    // the move is still asked for; the two before would take the partition from each other
+    // The move is still requested. The first two nodes would take the partition from each other.
+    secondPower.on();
     try (TestService later = service()) {
       awaitServedOn(later, "second");
       produce(later, items(20, 21));
