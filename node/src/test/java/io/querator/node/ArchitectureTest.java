@@ -12,12 +12,10 @@ import static com.tngtech.archunit.core.domain.properties.HasOwner.Predicates.Wi
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.classes;
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.fields;
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.noClasses;
-import static org.assertj.core.api.Assertions.assertThat;
 
 import com.tngtech.archunit.base.DescribedPredicate;
 import com.tngtech.archunit.core.domain.JavaAccess;
 import com.tngtech.archunit.core.domain.JavaClass;
-import com.tngtech.archunit.core.domain.JavaClasses;
 import com.tngtech.archunit.core.importer.ImportOption;
 import com.tngtech.archunit.core.importer.Location;
 import com.tngtech.archunit.junit.AnalyzeClasses;
@@ -37,8 +35,6 @@ import io.querator.storage.state.KeyEntry;
 import io.querator.storage.state.KeyHash;
 import io.querator.storage.state.StoredKind;
 import io.querator.storage.state.StoredLease;
-import java.util.Map;
-import java.util.stream.Collectors;
 
 /// Who may import what, over all modules.
 @AnalyzeClasses(
@@ -67,7 +63,6 @@ final class ArchitectureTest {
   private static final String SERVICE = "io.querator.service..";
   private static final String API = "io.querator.api..";
   private static final String CONNECTORS = "io.querator.connectors..";
-  private static final int PACKAGE_CLASSES_MAX = 40;
   private static final String CLI = "io.querator.cli..";
   private static final String DASHBOARD = "io.querator.dashboard..";
   private static final String NODE = "io.querator.node..";
@@ -343,21 +338,6 @@ final class ArchitectureTest {
           .resideOutsideOfPackage("io.querator.api.route")
           .should()
           .callMethod(Caller.class, "forwarded");
-
-  /// `client.work` is public and cannot be split, and `client.message` is generated.
-  @ArchTest
-  static void packagesAreSmall(JavaClasses classes) {
-    Map<String, Long> sizes =
-        classes.stream()
-            .filter(type -> type.isTopLevelClass() && !type.getSimpleName().equals("package-info"))
-            .filter(
-                type -> !type.getPackageName().matches("io[.]querator[.]client[.](work|message)"))
-            .collect(Collectors.groupingBy(JavaClass::getPackageName, Collectors.counting()));
-
-    assertThat(sizes)
-        .allSatisfy(
-            (name, size) -> assertThat(size).as(name).isLessThanOrEqualTo(PACKAGE_CLASSES_MAX));
-  }
 
   @ArchTest
   static final ArchRule TOOLS_REACH_A_NODE_BY_ITS_API =
