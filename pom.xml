@@ -101,6 +101,9 @@
     <!-- The version that Micrometer uses. -->
     <prometheus.version>1.7.0</prometheus.version>
     <protobuf.version>4.36.2</protobuf.version>
+    <!-- The client needs a protobuf-java that is at least as new as its protoc, so do not raise this version. An older
+         protoc generates other public classes. -->
+    <protoc.version>4.32.1</protoc.version>
     <slf4j.version>2.0.20</slf4j.version>
     <snakeyaml-engine.version>3.2</snakeyaml-engine.version>
     <testcontainers.version>1.21.4</testcontainers.version>
