@@ -211,6 +211,7 @@ export interface QueueRedriveRequest {
   by_cause?: boolean;
   resume?: boolean;
   parent?: string;
+  rerun_step?: string;
 }
 
 export interface QueueRedriveResponse {
@@ -855,6 +856,7 @@ export interface StorageItemsFindRequest {
   id?: string;
   request_timeout?: string;
   alias?: string;
+  after_outbox?: boolean;
 }
 
 export interface QueueItem {
@@ -1305,6 +1307,7 @@ export interface QueueWaitRequest {
   request_timeout?: string;
   seen?: string;
   alias?: string;
+  after_outbox?: boolean;
 }
 
 export interface Subscription {
@@ -1347,6 +1350,8 @@ export interface QueueCancelRequest {
   alias?: string;
   reason?: string;
   request_timeout?: string;
+  after_outbox?: boolean;
+  cancel_parts?: boolean;
 }
 
 export interface QueueCancelResponse {
@@ -1396,6 +1401,7 @@ export interface QueueSignalRequest {
   name?: string;
   value?: string;
   request_timeout?: string;
+  after_outbox?: boolean;
 }
 
 export interface QueueCheckpointsRequest {

@@ -331,6 +331,7 @@ public final class FeatureGate {
     }
     checkFields(AddedFields.V0_4, Release.V0_4, request);
     checkFields(AddedFields.V0_5, Release.V0_5, request);
+    checkFields(AddedFields.V0_6, Release.V0_6, request);
   }
 
   private void checkFields(AddedFields fields, Release since, Message request) {

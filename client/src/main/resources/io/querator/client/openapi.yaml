@@ -5555,6 +5555,13 @@ components:
           x-protobuf-name: parent
           x-protobuf-number: 301
           x-protobuf-type: string
+        rerun_step:
+          description: The name of a failed step of the one item in `ids`. The step's rejection and its count of attempts are cleared, and the item is resumed. Refused if a later step is stored, or if the item cannot be resumed.
+          type: string
+          x-max-bytes: 256
+          x-protobuf-name: rerunStep
+          x-protobuf-number: 500
+          x-protobuf-type: string
     QueueRedriveResponse:
       x-go-name: QueueRedriveResponseBody
       type: object
@@ -8711,6 +8718,12 @@ components:
           x-protobuf-name: alias
           x-protobuf-number: 300
           x-protobuf-type: string
+        after_outbox:
+          description: With `alias`, first waits for the queue's outbox rows that were committed before the call. Fails with 454 if they are held, or if an outbox cannot be read.
+          type: boolean
+          x-protobuf-name: afterOutbox
+          x-protobuf-number: 500
+          x-protobuf-type: bool
     QueueItem:
       type: object
       x-protobuf-message: querator.QueueItem
@@ -10796,6 +10809,12 @@ components:
           x-protobuf-name: alias
           x-protobuf-number: 300
           x-protobuf-type: string
+        after_outbox:
+          description: With `alias`, first waits for the queue's outbox rows that were committed before the call. Fails with 454 if they are held, or if an outbox cannot be read.
+          type: boolean
+          x-protobuf-name: afterOutbox
+          x-protobuf-number: 500
+          x-protobuf-type: bool
     Subscription:
       description: Copies the completed items that a queue keeps into another queue.
       type: object
@@ -10994,6 +11013,18 @@ components:
           x-protobuf-name: requestTimeout
           x-protobuf-number: 5
           x-protobuf-type: string
+        after_outbox:
+          description: With `alias`, first waits for the queue's outbox rows that were committed before the call. Fails with 454 if they are held, or if an outbox cannot be read.
+          type: boolean
+          x-protobuf-name: afterOutbox
+          x-protobuf-number: 500
+          x-protobuf-type: bool
+        cancel_parts:
+          description: Also cancels the open parts of items that are dead. Those items stay dead. The queue needs `keep`.
+          type: boolean
+          x-protobuf-name: cancelParts
+          x-protobuf-number: 501
+          x-protobuf-type: bool
     QueueCancelResponse:
       x-go-name: QueueCancelResponseBody
       type: object
@@ -11236,6 +11267,12 @@ components:
           x-protobuf-name: requestTimeout
           x-protobuf-number: 6
           x-protobuf-type: string
+        after_outbox:
+          description: With `alias`, first waits for the queue's outbox rows that were committed before the call. Fails with 454 if they are held, or if an outbox cannot be read.
+          type: boolean
+          x-protobuf-name: afterOutbox
+          x-protobuf-number: 500
+          x-protobuf-type: bool
     QueueCheckpointsRequest:
       type: object
       x-protobuf-message: querator.QueueCheckpointsRequest

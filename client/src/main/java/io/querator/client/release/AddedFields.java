@@ -33,7 +33,8 @@ import java.util.stream.Stream;
 public enum AddedFields {
   V0_3("v0.3", 0),
   V0_4("v0.4", 300),
-  V0_5("v0.5", 400);
+  V0_5("v0.5", 400),
+  V0_6("v0.6", 500);
 
   private static final List<AddedFields> NEWEST_FIRST =
       Stream.of(values()).sorted(Comparator.reverseOrder()).toList();
