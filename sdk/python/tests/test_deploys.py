@@ -43,6 +43,41 @@ def test_only_cron_false_pauses_a_schedule_and_a_rollback_resumes_it(deploy, cli
     assert (deploy(cron=False), deploy(cron=LEAP_DAY), is_paused()) == ({}, {}, True)
 
 
+def test_a_worker_changes_only_the_run_options_that_its_task_declares(deploy, client, queue):
+    def schedule():
+        return client.call("schedules.list", {"queue_name": queue})["items"][0]
+
+    def options():
+        return [schedule().get(name) for name in ("overlap", "catch_up", "jitter")]
+
+    deploy(cron=LEAP_DAY, overlap="queue", catch_up=30, jitter=2)
+    assert options() == ["queue", "30s", "2s"]
+
+    client.call("schedules.put", schedule() | {"overlap": "allow", "catch_up": "2h", "jitter": "1.5s"})
+    for cron in (LEAP_DAY, False, "0 1 29 2 *"):
+        deploy(cron=cron)
+        assert options() == ["allow", "2h0m0s", "1.5s"]
+
+    changed = deploy(cron="0 1 29 2 *", overlap="skip", jitter=0)
+    assert changed == {"overlap": ("allow", "skip"), "jitter": ("1.5s", None)}
+    assert options() == ["skip", "2h0m0s", None]
+
+
+@pytest.mark.parametrize(
+    ("options", "message"),
+    [
+        ({"jitter": 0}, "also give cron or every"),
+        ({"every": 5, "overlap": True}, "'skip', 'queue' or 'allow'"),
+        ({"every": 5, "catch_up": True}, "1 second or more"),
+        ({"every": 5, "catch_up": 0.5}, "1 second or more"),
+        ({"every": 5, "jitter": -1}, "jitter must be seconds"),
+    ],
+)
+def test_wrong_run_options_are_refused(options, message):
+    with pytest.raises(ValueError, match=message):
+        Tasks("shop").task(**options)
+
+
 def test_cron_false_leaves_a_schedule_alone_that_no_task_has_declared(deploy, client, queue):
     client.put_schedule(queue, Schedule("purge", NewItem({}, kind="purge"), cron=LEAP_DAY))
     assert (deploy(cron=False), client.list_schedules(queue)[0].paused) == ({}, False)

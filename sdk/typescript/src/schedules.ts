@@ -83,6 +83,16 @@ export function writeSchedule(queue: string, schedule: Schedule): Message {
   };
 }
 
+/** Keeps the options that the schedule omits, because an operator may have set them. */
+export function withStoredRunOptions(schedule: Schedule, stored: Message | undefined): Schedule {
+  const {
+    overlap = stored?.overlap as Schedule["overlap"],
+    catchUpMs = stored?.catch_up ? parseDuration(stored.catch_up) : undefined,
+    jitterMs = stored?.jitter ? parseDuration(stored.jitter) : undefined,
+  } = schedule;
+  return { ...schedule, overlap, catchUpMs, jitterMs };
+}
+
 export function readState(stored: Message): ScheduleState {
   const { name, cron, every, paused = false, note = "", next = [], last_at } = stored;
   return {

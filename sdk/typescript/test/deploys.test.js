@@ -105,13 +105,31 @@ async function deploy(tasks, options, run) {
   return logger.find(/changed|schedule/).map((each) => each.schedules ?? [each.setting, each.old, each.new]);
 }
 
+async function runOneJob(worker, task) {
+  await task.enqueue({});
+  void worker.run();
+  await until(() => worker.counts.completed > 0).finally(() => worker.stop());
+}
+
+nodeTest("a worker changes only the run options that its task declares", async ({ client, queue }) => {
+  const start = (options) => deploy(new Tasks(queue, { client }), { cron: "0 0 29 2 *", ...options }, runOneJob);
+  const schedule = async () => (await client.call("schedules.list", { queue_name: queue })).items[0];
+  const options = () => schedule().then((each) => [each.overlap, each.catch_up, each.jitter]);
+  await start({ overlap: "queue", catchUpMs: 30_000, jitterMs: 2000 });
+  assert.deepEqual(await options(), ["queue", "30s", "2s"]);
+
+  await client.call("schedules.put", { ...(await schedule()), overlap: "allow", catch_up: "2h", jitter: "1.5s" });
+  for (const deployed of [{ cron: false }, {}]) await start(deployed);
+  assert.deepEqual(await options(), ["allow", "2h0m0s", "1.5s"]);
+
+  assert.deepEqual(await start({ overlap: "skip", jitterMs: 0 }), [
+    ["overlap", "allow", "skip"],
+    ["jitter", "1.5s", null],
+  ]);
+});
+
 nodeTest("a starting worker logs what it changes", async ({ client, queue }) => {
-  const run = async (worker, tidy) => {
-    await tidy.enqueue({});
-    void worker.run();
-    await until(() => worker.counts.completed > 0).finally(() => worker.stop());
-  };
-  const start = (cron, settings) => deploy(new Tasks(queue, { client, ...settings }), { cron }, run);
+  const start = (cron, settings) => deploy(new Tasks(queue, { client, ...settings }), { cron }, runOneJob);
   assert.deepEqual(await start("0 0 1 2 *"), []);
   assert.deepEqual(await start("0 0 2 2 *", { leaseTimeoutMs: 20_000 }), [
     ["lease_timeout", "1m0s", "20s"],
@@ -165,6 +183,10 @@ test("mistakes in a task's options are refused", () => {
   assert.throws(() => define({ retryOn: RangeError }), /an array of classes/);
   assert.throws(() => define({ cron: "@daily", everyMs: 1000 }), /not both/);
   assert.throws(() => define({ scheduledPayload: {} }), /also give cron or everyMs/);
+  assert.throws(() => define({ jitterMs: 0 }), /jitterMs belongs to a schedule/);
+  assert.throws(() => define({ cron: "@daily", overlap: true }), /'skip', 'queue' or 'allow'/);
+  assert.throws(() => define({ cron: "@daily", catchUpMs: 60 }), /catchUpMs must/);
+  assert.throws(() => define({ cron: "@daily", jitterMs: -1 }), /jitterMs must/);
   assert.throws(() => define({ maxRuntimeMs: 0 }), /maxRuntimeMs must/);
   assert.throws(() => define({ retryDelayMs: 5, retryDelayMaxMs: 1 }), /retryDelayMaxMs must/);
   assert.throws(() => new TaskWorker([define().handler(String), define().handler(Number)]), /already has a handler/);

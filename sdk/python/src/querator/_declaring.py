@@ -9,7 +9,7 @@ from ._errors import QueratorError
 from ._log import warn
 from ._queues import declare
 from ._registering import register, warn_of_unserved
-from ._schedules import Schedule, put_fields, settings_of
+from ._schedules import Schedule, put_fields, settings_of, with_stored_run_options
 
 SCHEDULE_NOTE = "Declared by the task of the same name."
 _PAUSED_NOTE = "Paused by the task of the same name."
@@ -103,6 +103,7 @@ class Declaration:
         stored = {each["name"]: settings_of(each) for each in (listing or {}).get("items", ())}
         for schedule in self.schedules:
             before = stored.pop(schedule.name, {})
+            schedule = with_stored_run_options(schedule, before)
             if before.get("note") == _PAUSED_NOTE:  # An operator's pause does not set this note, so it stays.
                 schedule = replace(schedule, paused=False)
             with self._if_allowed(f"declare the schedule {schedule.name!r}"):

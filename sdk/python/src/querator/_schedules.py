@@ -1,11 +1,11 @@
 """Schedules, by which a queue adds an item again and again."""
 
-from dataclasses import KW_ONLY, dataclass
+from dataclasses import KW_ONLY, dataclass, replace
 from datetime import datetime
 from typing import Literal
 
 from ._connection import Json, MakeCall
-from ._durations import Duration, as_text, parse, parse_time
+from ._durations import Duration, as_text, parse, parse_time, seconds
 from ._errors import QueratorError
 from ._items import NewItem, write_item
 
@@ -65,6 +65,25 @@ class ScheduleRun:
     id: str
     skipped: bool
     """Nothing was added because of `overlap`. `id` is that of the earlier item."""
+
+
+def checked_run_options(overlap: str | None, catch_up: Duration | None, jitter: Duration | None) -> Json:
+    """Returns the options that a task has given, as arguments for `Schedule`."""
+    if overlap not in (None, "skip", "queue", "allow"):
+        raise ValueError(f"overlap must be 'skip', 'queue' or 'allow', not {overlap!r}")
+    if catch_up is not None and (isinstance(catch_up, bool) or seconds("catch_up", catch_up) < 1):
+        raise ValueError(f"catch_up must be a duration of 1 second or more, not {catch_up!r}")
+    if jitter is not None:
+        seconds("jitter", jitter)
+    options = {"overlap": overlap, "catch_up": catch_up, "jitter": jitter}
+    return {name: value for name, value in options.items() if value is not None}
+
+
+def with_stored_run_options(schedule: Schedule, stored: Json) -> Schedule:
+    """Keeps the options that the schedule omits, because an operator may have set them."""
+    kept: Json = {name: parse(stored[name]) for name in ("catch_up", "jitter") if stored.get(name)}
+    kept["overlap"] = stored.get("overlap")
+    return replace(schedule, **{name: each for name, each in kept.items() if getattr(schedule, name) is None})
 
 
 async def put(call: MakeCall, queue: str, schedule: Schedule) -> ScheduleState:

@@ -19,7 +19,7 @@ from ._policy import Policy, Strictness
 from ._queues import write_options, write_settings
 from ._registering import HANDLER_SUFFIX
 from ._retries import ErrorTypes, Retries, require_error_types
-from ._schedules import Schedule
+from ._schedules import Schedule, checked_run_options
 from ._task import Task, TaskItem
 from ._telemetry import TraceMode
 from ._worker import Worker
@@ -134,6 +134,9 @@ class Tasks:
         cron: str | Literal[False] = "",
         every: Duration | None = None,
         time_zone: str = "",
+        overlap: Literal["skip", "queue", "allow"] | None = None,
+        catch_up: Duration | None = None,
+        jitter: Duration | None = None,
         arguments: Mapping[str, object] | None = None,
         retired: Sequence[str] = (),
         failure_body: bool = False,
@@ -152,6 +155,9 @@ class Tasks:
         cron: str | Literal[False] = "",
         every: Duration | None = None,
         time_zone: str = "",
+        overlap: Literal["skip", "queue", "allow"] | None = None,
+        catch_up: Duration | None = None,
+        jitter: Duration | None = None,
         arguments: Mapping[str, object] | None = None,
         retired: Sequence[str] = (),
         failure_body: bool = False,
@@ -168,6 +174,7 @@ class Tasks:
           `RetryLater`, a crash and `max_runtime` still cause a retry. Default: every exception is retried.
         - `cron`, `every`, `time_zone`: the worker declares a `Schedule` with the task's name, whose jobs get
           the `arguments`. A schedule keeps running if you only remove these. `cron=False` pauses it.
+        - `overlap`, `catch_up`, `jitter`: as in `Schedule`. If you omit one, the schedule keeps its value.
         - `retired`: arguments that old jobs may still have, and that are ignored. `"lines.tax"` names a field
           inside an argument.
         - `failure_body`: `Reject.failure` also has the body of a response, which is stored with the job.
@@ -181,8 +188,12 @@ class Tasks:
             raise TypeError("cron must be an expression such as '0 2 * * *', or False to pause the schedule")
         limit = None if max_runtime is None else positive_seconds("max_runtime", max_runtime)
         is_periodic = bool(cron) or every is not None
-        if (time_zone or arguments) and not is_periodic and cron is not False:
-            raise ValueError("time_zone and arguments belong to a schedule; also give cron or every")
+        run_options = checked_run_options(overlap, catch_up, jitter)
+        if not is_periodic and cron is not False:
+            if time_zone or arguments:
+                raise ValueError("time_zone and arguments belong to a schedule; also give cron or every")
+            if run_options:
+                raise ValueError("overlap, catch_up and jitter belong to a schedule; also give cron or every")
         if not isinstance(arguments, Mapping | None):
             raise TypeError("arguments must be given by name, as in arguments={'days': 30}")
 
@@ -197,7 +208,13 @@ class Tasks:
                     raise TypeError(f"{error}; a periodic task gets them from arguments={{...}}") from None
                 self._declaration.schedules.append(
                     Schedule(
-                        task.name, item, cron=cron or "", every=every, time_zone=time_zone, note=SCHEDULE_NOTE
+                        task.name,
+                        item,
+                        cron=cron or "",
+                        every=every,
+                        time_zone=time_zone,
+                        note=SCHEDULE_NOTE,
+                        **run_options,
                     )
                 )
             elif cron is False:

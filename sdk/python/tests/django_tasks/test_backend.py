@@ -283,6 +283,16 @@ def test_a_crash_in_a_child_process_fails_only_that_attempt(here, client, queue)
     assert "path=webshop.tasks.describe state=SUCCESSFUL" in output
 
 
+def test_a_worker_leaves_the_schedule_of_a_task_alone(here, client, queue, worker):
+    result, name = here(tasks.echo).enqueue(), tasks.echo.module_path
+    options = {"cron": "0 0 29 2 *", "overlap": "allow", "catch_up": "30s", "jitter": "2s"}
+    client.call("schedules.put", {"queue_name": queue, "name": name, "item": {"kind": name}} | options)
+    with worker:
+        finished(result)
+    [schedule] = client.call("schedules.list", {"queue_name": queue})["items"]
+    assert options.items() <= schedule.items()
+
+
 def test_run_after_can_be_a_timedelta(here, client, queue):
     result = here(tasks.echo, run_after=timedelta(hours=1)).enqueue()
     assert tasks.echo.get_result(result.id).task.run_after == result.enqueued_at + timedelta(hours=1)

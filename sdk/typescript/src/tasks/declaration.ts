@@ -3,6 +3,7 @@ import type { Client } from "../client.js";
 import { QueratorError } from "../errors.js";
 import type { Warn } from "../loop/protocol.js";
 import type { QueueInfo, Schedule, SchedulesListResponse } from "../messages.js";
+import { withStoredRunOptions } from "../schedules.js";
 import { checkRegistered, register, unservedHandlers } from "./registration.js";
 import type { TaskHandler } from "./task.js";
 import type { Tasks } from "./tasks.js";
@@ -77,7 +78,8 @@ export class Declaration {
     const stored = existing?.get(kind);
     if (schedule) {
       // A rollback undoes `cron: false`, but a worker never undoes an operator's pause.
-      const declared = { ...schedule, note: DECLARED, paused: stored?.note === PAUSED ? false : undefined };
+      const paused = stored?.note === PAUSED ? false : undefined;
+      const declared = { ...withStoredRunOptions(schedule, stored), note: DECLARED, paused };
       await this.#ifAllowed(this.client.putSchedule(queue, declared), `declare the schedule '${kind}'`);
     } else if (schedule === false && !existing) {
       this.warn(`cannot pause the schedule '${kind}'; continuing`, { queue, error: "cannot list the schedules" });

@@ -41,6 +41,12 @@ export interface TaskOptions<P = unknown, R = unknown, PO = P, RO = R> {
   scheduledPayload?: P & {};
   /** The time zone of `cron`. Default: UTC. */
   timeZone?: string;
+  /** As in `Schedule`. If you omit it, the schedule keeps its value. */
+  overlap?: "skip" | "queue" | "allow";
+  /** As in `Schedule`. If you omit it, the schedule keeps its value. */
+  catchUpMs?: number;
+  /** As in `Schedule`. If you omit it, the schedule keeps its value. */
+  jitterMs?: number;
 }
 
 const TASK_OPTIONS: OptionNames<TaskOptions> = {
@@ -57,6 +63,9 @@ const TASK_OPTIONS: OptionNames<TaskOptions> = {
   everyMs: true,
   scheduledPayload: true,
   timeZone: true,
+  overlap: true,
+  catchUpMs: true,
+  jitterMs: true,
 };
 /** The defaults of a queue. */
 const RETRY_DELAY_MS = 1000;
@@ -88,11 +97,17 @@ export function checkDefinition(kind: string, options: TaskOptions): void {
   checkSchedule(options);
 }
 
-function checkSchedule({ cron, everyMs, scheduledPayload }: TaskOptions): void {
+function checkSchedule({ cron, everyMs, scheduledPayload, overlap, catchUpMs, jitterMs }: TaskOptions): void {
   if (everyMs !== undefined) checkedMs("everyMs", everyMs, 1000);
   if (everyMs !== undefined && cron !== undefined) throw new TypeError("give a task either cron or everyMs, not both");
-  if (scheduledPayload !== undefined && cron === undefined && everyMs === undefined) {
-    throw new TypeError("scheduledPayload belongs to a schedule; also give cron or everyMs");
+  if (catchUpMs !== undefined) checkedMs("catchUpMs", catchUpMs, 1000);
+  if (jitterMs !== undefined) checkedMs("jitterMs", jitterMs);
+  if (![undefined, "skip", "queue", "allow"].includes(overlap)) {
+    throw new TypeError(`overlap must be 'skip', 'queue' or 'allow', not '${overlap}'`);
+  }
+  if (cron !== undefined || everyMs !== undefined) return;
+  for (const [name, value] of Object.entries({ scheduledPayload, overlap, catchUpMs, jitterMs })) {
+    if (value !== undefined) throw new TypeError(`${name} belongs to a schedule; also give cron or everyMs`);
   }
 }
 

@@ -180,10 +180,11 @@ export class Task<P, R = unknown, PO = Stored<P>, RO = Stored<R>> {
   }
 
   #schedule(): TaskHandler["schedule"] {
-    const { cron, everyMs, timeZone, scheduledPayload = {} } = this.#options;
+    const { cron, everyMs, timeZone, overlap, catchUpMs, jitterMs, scheduledPayload = {} } = this.#options;
     if (cron === false) return false;
     if (!isPeriodic(this.#options)) return undefined;
-    return { name: this.kind, cron, everyMs, timeZone, item: this.#checkedItem(scheduledPayload, {}) };
+    const item = this.#checkedItem(scheduledPayload, {});
+    return { name: this.kind, cron, everyMs, timeZone, overlap, catchUpMs, jitterMs, item };
   }
 
   #checkedItem(payload: unknown, options: JobOptions): NewItem {
