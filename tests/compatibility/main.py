@@ -28,6 +28,8 @@ CHECKS = {
     "protobuf": interfaces.protobuf,
     "commands": interfaces.commands,
 }
+# CI runs today's Django tests, of which the released ones are mostly a repetition.
+QUICK_CHECKS = tuple(name for name in CHECKS if name != "python-hosts")
 PARALLEL_CHECKS = 4
 
 
@@ -49,8 +51,10 @@ def passes(release: Release, name: str) -> bool:
 
 
 def main(commit: str, *names: str) -> None:
+    if names == ("--quick",):
+        names = QUICK_CHECKS
     if not CHECKS.keys() >= set(names):
-        sys.exit(f"usage: bin/check-compatibility [CHECK…], where the checks are: {' '.join(CHECKS)}")
+        sys.exit(f"usage: bin/check-compatibility [--quick | CHECK…], where the checks are: {' '.join(CHECKS)}")
     try:
         release = Release(commit)
     except CheckFailed as error:

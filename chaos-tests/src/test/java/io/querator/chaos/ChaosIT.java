@@ -17,10 +17,11 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/// A short run as users make it; a longer one by `mvn verify -pl chaos-tests -am -Dit.test=ChaosIT
-/// -Dquerator.chaos="--minutes 20 --seed 7"`.
+/// Runs `chaos --quick`. For a longer run, use `bin/test ChaosIT -Dquerator.chaos="--minutes 20"`.
+@Tag("long")
 class ChaosIT {
   @BeforeAll
   static void providePrograms() {

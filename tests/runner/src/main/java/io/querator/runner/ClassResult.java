@@ -84,12 +84,14 @@ record ClassResult(String name, double seconds, int passed, int skipped, List<Fa
     List<String> trace = error.getTextContent().lines().map(String::strip).toList();
     List<String> lines = new ArrayList<>(message.lines().filter(line -> !line.isBlank()).toList());
     trace.stream().filter(line -> line.startsWith("Caused by: ")).forEach(lines::add);
-    // The place comes second, so that a long message does not push it out.
-    trace.stream()
-        .filter(
-            line -> line.matches("at io\\.querator\\..*(Test|IT|Contract|Suite)\\.java:\\d+\\)"))
-        .findFirst()
-        .ifPresent(line -> lines.add(1, line));
+    // The place and its caller come second, so that a long message does not push them out.
+    lines.addAll(
+        1,
+        trace.stream()
+            .filter(line ->
+                line.matches("at io\\.querator\\..*(Test|IT|Contract|Suite)\\.java:\\d+\\)"))
+            .limit(2)
+            .toList());
     return lines;
   }
 

@@ -12,7 +12,7 @@ public final class Main {
       """
       bin/test                 the core tests, which need only a JDK and Maven
       bin/test AREA|CLASS...   the tests of those areas or classes, including the long ones
-      bin/test ci              the linters, and the tests that CI runs after the core
+      bin/test ci              Java's linters, and the tests that CI runs after the core
       bin/test all             every test; this takes hours, and needs root and Docker
 
       Areas: %s
@@ -78,7 +78,7 @@ public final class Main {
             new Thread(
                 () -> ProcessHandle.current().descendants().forEach(ProcessHandle::destroy)));
     Run run = new Run(ROOT, plan, Main::start, System.out);
-    run.prepare(plan.isThorough() ? sourceFingerprint() + properties : "", despiteChanges);
+    run.prepare(sourceFingerprint() + properties, despiteChanges);
     boolean passed = run.execute(properties);
     if (plan.isCore()) {
       System.out.println(

@@ -18,7 +18,7 @@ import java.util.stream.Stream;
 ///
 /// @param name the directory of its results
 /// @param classes the selected classes; empty for the core tests, which Maven selects by their tags
-/// @param checks the selected compatibility checks; empty for all of them
+/// @param checks the arguments of `bin/check-compatibility`; empty for all checks
 /// @param programs what the tests use besides the JDK and Maven
 record Plan(
     String name,
@@ -41,7 +41,12 @@ record Plan(
     List<String> programs = programs(areas.values().stream());
     return switch (name) {
       case "ci" ->
-          new Plan(name, EnumSet.of(Stage.REGULAR, Stage.COMPATIBILITY), all, List.of(), programs);
+          new Plan(
+              name,
+              EnumSet.of(Stage.REGULAR, Stage.COMPATIBILITY),
+              all,
+              List.of("--quick"),
+              programs);
       case "all" ->
           new Plan(name, EnumSet.complementOf(EnumSet.of(Stage.CORE)), all, List.of(), programs);
       default -> selection(words, areas, all);
@@ -90,6 +95,10 @@ record Plan(
 
   boolean isCore() {
     return stages.contains(Stage.CORE);
+  }
+
+  boolean isCi() {
+    return name.equals("ci");
   }
 
   /// Whether this is a run with long tests and all random histories, which can be resumed.

@@ -15,7 +15,7 @@ import java.util.stream.Stream;
 /// Runs the stages of a plan, and keeps their logs and reports in `target/tests/PLAN`.
 ///
 /// Those files are all the state that is needed to resume: Maven writes a report when a class has
-/// ended, and a stage that has passed leaves a marker.
+/// ended, and a stage that has passed leaves a marker with the fingerprint of its sources.
 final class Run {
   /// Starts a command. Its standard output and its standard error are read as one stream.
   interface Launcher {
@@ -75,9 +75,13 @@ final class Run {
   /// Runs every stage, even after a failure, prints the report, and returns whether all passed.
   boolean execute(List<String> mavenOptions) throws IOException, InterruptedException {
     Report report = new Report();
+    List<String> options = new ArrayList<>(mavenOptions);
+    if (plan.isCi()) {
+      options.add("-Dsurefire.excludesFile=" + adoptCoreResults());
+    }
     for (Stage stage : plan.stages()) {
       Path reports = Files.createDirectories(folder.resolve(stage.label()));
-      run(stage, reports, mavenOptions, report);
+      run(stage, reports, options, report);
       results(reports).values().forEach(report::add);
     }
     report.require(plan.classes().stream().filter(plan::expects).toList());
@@ -90,6 +94,30 @@ final class Run {
       Files.delete(unfinished);
     }
     return report.hasPassed();
+  }
+
+  /// Copies the reports of the unit tests that the core has run completely on the same sources, and
+  /// returns a file that tells Maven not to repeat them.
+  private Path adoptCoreResults() throws IOException {
+    Path core = folder.resolveSibling("core").resolve(Stage.CORE.label());
+    List<String> excluded = new ArrayList<>(List.of("**/*$*")); // This is Maven's default.
+    if (Files.exists(core.resolve(PASSED))
+        && Files.mismatch(core.resolve(PASSED), unfinished) < 0) {
+      Path copies = Files.createDirectories(folder.resolve(Stage.REGULAR.label(), "core"));
+      Map<String, ClassResult> results = ClassResult.readAll(core, _ -> false);
+      for (TestClass test : plan.classes()) {
+        ClassResult result = results.get(test.name());
+        if (test.isFastUnitTest()
+            && !test.hasNestedClasses()
+            && result != null
+            && result.hasPassed()) {
+          String report = "TEST-" + test.name() + ".xml";
+          Files.copy(core.resolve("surefire-reports", report), copies.resolve(report));
+          excluded.add(test.file());
+        }
+      }
+    }
+    return Files.write(folder.resolve("passed-in-core.txt"), excluded);
   }
 
   private void run(Stage stage, Path reports, List<String> mavenOptions, Report report)
@@ -129,7 +157,7 @@ final class Run {
     } else if (open.stream()
         .filter(stage::mustRun)
         .allMatch(test -> results.containsKey(test.name()))) {
-      Files.createFile(passed);
+      Files.copy(unfinished, passed);
     }
   }
 
@@ -140,7 +168,7 @@ final class Run {
         .filter(stage::mayRun)
         .filter(test -> {
           ClassResult result = results.get(test.name());
-          return result == null || !result.hasPassed() || test.source().contains("@Nested");
+          return result == null || !result.hasPassed() || test.hasNestedClasses();
         })
         .toList();
   }

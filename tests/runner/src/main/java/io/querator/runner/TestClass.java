@@ -73,6 +73,14 @@ record TestClass(String module, String file, String source) {
     return file.endsWith("IT.java");
   }
 
+  boolean isFastUnitTest() {
+    return !isIntegrationTest() && !tags().contains("slow");
+  }
+
+  boolean hasNestedClasses() {
+    return source.contains("@Nested");
+  }
+
   boolean isRunnable() {
     return (isIntegrationTest() || file.endsWith("Test.java"))
         && !source.contains("abstract class " + simpleName());

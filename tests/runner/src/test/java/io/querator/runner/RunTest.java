@@ -147,6 +147,36 @@ final class RunTest {
         .hasMessageContainingAll("'shpo'", "any of: shop");
   }
 
+  @Test
+  void leavesOutOfCiOnlyWhatTheCoreRanCompletelyOnTheSameSources() throws Exception {
+    write("target/tests/core/core/passed", "v1");
+    for (String name : List.of("FastTest", "MixedTest", "SkippedTest")) {
+      write(
+          "shop/src/test/java/" + name + ".java", name.equals("MixedTest") ? "@Tag(\"slow\")" : "");
+      write(
+          "target/tests/core/core/surefire-reports/TEST-" + name + ".xml",
+          "<testsuite time='1'><testcase name='works'>%s</testcase></testsuite>"
+              .formatted(name.equals("SkippedTest") ? "<skipped/>" : ""));
+    }
+
+    assertThat(excludedFromCi("v1")).containsExactly("**/*$*", "FastTest.java");
+    assertThat(excludedFromCi("v2")).containsExactly("**/*$*");
+  }
+
+  private List<String> excludedFromCi(String fingerprint) throws Exception {
+    List<String> words = new ArrayList<>();
+    Run.Launcher launcher =
+        command -> {
+          words.addAll(command);
+          return new ProcessBuilder("true").start();
+        };
+    var out = new PrintStream(new ByteArrayOutputStream(), true, UTF_8);
+    Run run = new Run(root, Plan.of(root, List.of("ci")), launcher, out);
+    run.prepare(fingerprint, false);
+    run.execute(List.of());
+    return Files.readAllLines(Path.of(property(words, "surefire.excludesFile")));
+  }
+
   private boolean run(String fingerprint, boolean despiteChanges) throws Exception {
     started.clear();
     var bytes = new ByteArrayOutputStream();

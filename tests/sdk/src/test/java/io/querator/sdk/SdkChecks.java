@@ -3,6 +3,7 @@ package io.querator.sdk;
 import java.nio.file.Path;
 import java.util.Map;
 import org.junit.jupiter.api.Order;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
@@ -20,8 +21,9 @@ abstract class SdkChecks {
     this.toolchain = toolchain;
   }
 
-  /// Needs no nodes, so the tools are installed while those start.
+  /// `.ci/run` runs the linters itself, while the Java build leaves a processor idle.
   @Test
+  @Tag("long")
   void passesItsLinters() throws Exception {
     toolchain.check("lint", Map.of());
   }
