@@ -38,7 +38,7 @@ class ArchitectureTest {
           .that()
           .resideInAnyPackage("io.querator.client.work", "io.querator.client.task")
           .and()
-          .haveNameNotMatching(".*\\.Json(Fields)?(\\$.*)?")
+          .haveNameNotMatching(".*\\.(Json[A-Za-z]*|Tasks)(\\$.*)?")
           .should()
           .onlyDependOnClassesThat()
           .resideInAnyPackage(

@@ -15,6 +15,7 @@ import io.querator.client.message.QueuesPutRequest;
 import io.querator.client.message.Schedule;
 import io.querator.client.message.SchedulesListRequest;
 import io.querator.client.message.SchedulesListResponse;
+import io.querator.client.work.TaskRules;
 import java.time.Duration;
 import java.util.Collection;
 import java.util.LinkedHashMap;
@@ -29,7 +30,7 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /// Declares queues, failure handlers and schedules when a worker starts.
-record Declarations(QueratorClient client) {
+record Declarations(QueratorClient client, TaskRules rules) {
   private static final String DECLARED = "Declared by the task of the same name.";
 
   /// An operator's pause does not have this note, so no worker ends it.
@@ -40,16 +41,12 @@ record Declarations(QueratorClient client) {
 
   void declare(
       Collection<QueuesPutRequest> queues,
-      List<Task<?, ?>> tasks,
+      List<ObjectTask<?, ?>> tasks,
       Map<String, Registration> registrations) {
     Map<String, Boolean> allowed = new LinkedHashMap<>();
     for (QueuesPutRequest queue : queues) {
       String name = queue.getQueueName();
-      List<Task<?, ?>> limited =
-          tasks.stream()
-              .filter(task -> task.queue().equals(name) && task.retries.maxAttempts() > 0)
-              .toList();
-      checkAttempts(limited, queue.getMaxAttempts());
+      List<ObjectTask<?, ?>> limited = checkAttempts(queue, tasks);
       Registration registration = requireNonNull(registrations.get(name));
       Optional<QueueInfo> before =
           registration.hasHandlers() || hasSettings(queue) ? read(name) : Optional.empty();
@@ -136,15 +133,15 @@ record Declarations(QueratorClient client) {
     }
   }
 
-  private void declareSchedules(String queue, List<Task<?, ?>> tasks, boolean mayDeclare) {
+  private void declareSchedules(String queue, List<ObjectTask<?, ?>> tasks, boolean mayDeclare) {
     Map<String, Schedule> stored = new TreeMap<>();
     SchedulesListRequest list = SchedulesListRequest.newBuilder().setQueueName(queue).build();
     Consumer<SchedulesListResponse> remember =
         page -> page.getItemsList().forEach(one -> stored.put(one.getName(), settingsOf(one)));
     String purpose = "list the schedules of the queue '" + queue + "'";
-    if (tasks.stream().anyMatch(Task::pausesSchedule)) {
+    if (tasks.stream().anyMatch(ObjectTask::pausesSchedule)) {
       call(purpose, () -> remember.accept(client.schedules(list)));
-    } else if (mayDeclare && tasks.stream().anyMatch(task -> task.schedule().isPresent())) {
+    } else if (tasks.stream().anyMatch(task -> task.schedule(rules).isPresent())) {
       call(purpose, () -> readIfAllowed(() -> client.schedules(list)).ifPresent(remember));
     } else if (mayDeclare) {
       // The list needs partition 0. A worker that only wants to warn must not wait for it.
@@ -155,7 +152,7 @@ record Declarations(QueratorClient client) {
         ChangeLog.warn("cannot " + purpose + "; continuing: " + e.getMessage());
       }
     }
-    for (Task<?, ?> task : tasks) {
+    for (ObjectTask<?, ?> task : tasks) {
       Schedule before = stored.remove(task.kind());
       call("declare the schedule of " + task, () -> declareSchedule(task, before));
     }
@@ -164,10 +161,10 @@ record Declarations(QueratorClient client) {
         .forEach(Declarations::warnUndeclared);
   }
 
-  private void declareSchedule(Task<?, ?> task, @Nullable Schedule before) {
-    Optional<Schedule> declared = task.schedule();
+  private void declareSchedule(ObjectTask<?, ?> task, @Nullable Schedule before) {
+    Optional<Schedule> declared = task.schedule(rules);
     if (declared.isPresent()) {
-      Schedule.Builder wanted = declared.get().toBuilder().setNote(DECLARED);
+      Schedule.Builder wanted = optionsOf(before).mergeFrom(declared.get()).setNote(DECLARED);
       boolean resumes = before != null && before.getNote().equals(PAUSED);
       putSchedule(resumes ? wanted.setPaused(false) : wanted, before);
       return;
@@ -183,6 +180,17 @@ record Declarations(QueratorClient client) {
     } else {
       warnUndeclared(before);
     }
+  }
+
+  /// Returns the options that stay as they are, unless the task declares them.
+  private static Schedule.Builder optionsOf(@Nullable Schedule stored) {
+    Schedule.Builder options = Schedule.newBuilder();
+    return stored == null
+        ? options
+        : options
+            .setOverlap(stored.getOverlap())
+            .setCatchUp(stored.getCatchUp())
+            .setJitter(stored.getJitter());
   }
 
   private void putSchedule(Schedule.Builder wanted, @Nullable Schedule before) {
@@ -232,9 +240,21 @@ record Declarations(QueratorClient client) {
     }
   }
 
+  /// Returns the queue's tasks that have their own limit, after comparing it with the queue's.
+  static List<ObjectTask<?, ?>> checkAttempts(
+      QueuesPutRequest queue, List<ObjectTask<?, ?>> tasks) {
+    List<ObjectTask<?, ?>> limited =
+        tasks.stream()
+            .filter(
+                task -> task.queue().equals(queue.getQueueName()) && task.retries.maxAttempts() > 0)
+            .toList();
+    checkAttempts(limited, queue.getMaxAttempts());
+    return limited;
+  }
+
   /// @param limit zero for none
-  private static void checkAttempts(List<Task<?, ?>> tasks, int limit) {
-    for (Task<?, ?> task : tasks) {
+  private static void checkAttempts(List<ObjectTask<?, ?>> tasks, int limit) {
+    for (ObjectTask<?, ?> task : tasks) {
       if (limit > 0 && task.retries.maxAttempts() > limit) {
         throw new IllegalStateException(
             "%s has maxAttempts %s, but the queue allows only %s; raise the queue's max_attempts"

@@ -19,7 +19,6 @@ import io.querator.client.message.StorageItem;
 import io.querator.client.message.StorageItemsFindRequest;
 import io.querator.client.message.StorageItemsRunRequest;
 import io.querator.client.message.StorageItemsRunResponse;
-import io.querator.client.work.Codec;
 import io.querator.client.work.JobHandle;
 import io.querator.client.work.Results;
 import io.querator.client.work.TaskRules;
@@ -150,6 +149,7 @@ public final class Job<R> implements JobHandle {
     }
     Results results = new Results(client, queue);
     return decode(
+        rules,
         (name.alias().isEmpty() ? results : results.byAlias(this::checkKind))
             .awaitText(name.text(), timeout, onProgress),
         type);
@@ -175,9 +175,10 @@ public final class Job<R> implements JobHandle {
     return status.state() == JobState.GONE ? name : new Name(status.item().getOrigin(), "");
   }
 
-  static <R> R decode(String result, Class<R> type) {
+  static <R> R decode(TaskRules rules, String result, Class<R> type) {
     try {
-      return Codec.json(type)
+      return rules
+          .codec(type)
           .decode((result.isEmpty() || type == Void.class ? "null" : result).getBytes(UTF_8));
     } catch (Exception e) {
       throw new IllegalStateException("cannot read the result as " + type.getName(), e);

@@ -30,7 +30,7 @@ final class Registration {
   }
 
   /// Returns the kind of the handler's own jobs.
-  String addHandler(Task<?, ?> task, boolean isFinal) {
+  String addHandler(ObjectTask<?, ?> task, boolean isFinal) {
     String kind = task.kind() + ".on_failure";
     if (handlers.stream().anyMatch(other -> other.getKind().equals(task.kind()))) {
       throw new IllegalArgumentException(

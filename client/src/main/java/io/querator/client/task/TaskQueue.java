@@ -4,6 +4,8 @@ import io.querator.client.GoDuration;
 import io.querator.client.message.QueuesPutRequest;
 import io.querator.client.work.TaskRules;
 import java.time.Duration;
+import java.util.Collection;
+import java.util.Map;
 import java.util.function.Consumer;
 
 /// A queue and its settings, from which tasks are defined. Immutable: each method returns a changed
@@ -37,19 +39,41 @@ public final class TaskQueue {
   /// @param kind the task's name in all languages
   /// @param payload a record whose components are the task's arguments
   public <P extends Record, R> Task<P, R> task(String kind, Class<P> payload, Class<R> result) {
-    if (kind.isBlank()) {
-      throw new IllegalArgumentException("a task needs a kind, such as 'invoice'");
-    }
-    return new Task<>(
-        new Task.Signature<>(this, kind, payload, result, TaskRules.NONE),
-        item -> item,
-        Retries.DEFAULT,
-        null);
+    return new Task<>(define(kind, payload, result));
   }
 
   /// Defines a task without a result.
   public <P extends Record> Task<P, Void> task(String kind, Class<P> payload) {
     return task(kind, payload, Void.class);
+  }
+
+  /// Like [#task(String, Class, Class)], for a payload that need not be a record.
+  ///
+  /// @param payload a class whose properties are the task's arguments
+  public <P, R> ObjectTask<P, R> objectTask(String kind, Class<P> payload, Class<R> result) {
+    if (payload.isArray()
+        || payload.isEnum()
+        || payload.getPackageName().startsWith("java.")
+        || Collection.class.isAssignableFrom(payload)
+        || Map.class.isAssignableFrom(payload)) {
+      throw new IllegalArgumentException(
+          "the payload of the task '%s' needs named fields, but is a %s; wrap it in a record or a class"
+              .formatted(kind, payload.getTypeName()));
+    }
+    return define(kind, payload, result);
+  }
+
+  /// Like [#task(String, Class)], for a payload that need not be a record.
+  public <P> ObjectTask<P, Void> objectTask(String kind, Class<P> payload) {
+    return objectTask(kind, payload, Void.class);
+  }
+
+  private <P, R> ObjectTask<P, R> define(String kind, Class<P> payload, Class<R> result) {
+    if (kind.isBlank()) {
+      throw new IllegalArgumentException("a task needs a kind, such as 'invoice'");
+    }
+    return new ObjectTask<>(
+        new ObjectTask.Signature<>(this, kind, payload, result, TaskRules.NONE));
   }
 
   public String name() {

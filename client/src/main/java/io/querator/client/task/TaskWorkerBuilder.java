@@ -8,6 +8,7 @@ import io.querator.client.work.Failed;
 import io.querator.client.work.Handler;
 import io.querator.client.work.Item;
 import io.querator.client.work.TaskRules;
+import io.querator.client.work.TaskWiring;
 import io.querator.client.work.Worker;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -24,10 +25,11 @@ public final class TaskWorkerBuilder {
 
   private final QueratorClient client;
   private final TaskRules rules;
-  private final List<Task<?, ?>> tasks = new ArrayList<>();
+  private final List<ObjectTask<?, ?>> tasks = new ArrayList<>();
   private final Map<String, QueuesPutRequest> queues = new LinkedHashMap<>();
   private final Map<String, Registration> registrations = new LinkedHashMap<>();
   private final List<Consumer<Worker.Builder>> settings = new ArrayList<>();
+  private boolean inBackground;
 
   /// Like a [Handler], but returns the job's result, or null for none.
   @FunctionalInterface
@@ -45,6 +47,12 @@ public final class TaskWorkerBuilder {
   /// @throws IllegalArgumentException if the queue already has a task of that kind
   public <P extends Record, R> TaskWorkerBuilder handle(
       Task<P, R> task, ResultHandler<P, ? extends R> handler) {
+    return handle((ObjectTask<P, R>) task, handler);
+  }
+
+  /// The same, for a payload of any class.
+  public <P, R> TaskWorkerBuilder handle(
+      ObjectTask<P, R> task, ResultHandler<P, ? extends R> handler) {
     return add(
         task,
         item -> {
@@ -57,22 +65,28 @@ public final class TaskWorkerBuilder {
 
   /// Sets the handler of a task that has no result.
   public <P extends Record> TaskWorkerBuilder handleVoid(Task<P, Void> task, Handler<P> handler) {
+    return handleVoid((ObjectTask<P, Void>) task, handler);
+  }
+
+  /// The same, for a payload of any class.
+  public <P> TaskWorkerBuilder handleVoid(ObjectTask<P, Void> task, Handler<P> handler) {
     return add(task, handler);
   }
 
-  private <P extends Record> TaskWorkerBuilder add(Task<P, ?> task, Handler<P> handler) {
+  private <P> TaskWorkerBuilder add(ObjectTask<P, ?> task, Handler<P> handler) {
     if (tasks.stream()
         .anyMatch(
             other -> other.queue().equals(task.queue()) && other.kind().equals(task.kind()))) {
       throw new IllegalArgumentException(task + " is defined twice; give each task its own kind");
     }
-    task.checkScheduledPayload(rules);
+    task.checkDefinition(rules);
     addQueueOf(task).addTask(task.kind());
     tasks.add(task);
     Handler<P> limited =
         task.retries.applyTo(task.signature.rules().applyTo(handler, task.signature.result()));
-    return configure(
-        worker -> worker.handleTask(task.queue(), task.kind(), task.signature.payload(), limited));
+    return configure(worker ->
+        new TaskWiring(worker)
+            .handle(task.queue(), task.kind(), task.signature.payload(), limited));
   }
 
   /// Sets the handler that runs when a job of the task dies or is cancelled. The queue needs
@@ -82,6 +96,11 @@ public final class TaskWorkerBuilder {
   /// @throws IllegalArgumentException if the task already has a failure handler
   public <P extends Record> TaskWorkerBuilder onFailure(
       Task<P, ?> task, Failed.Handler<P> handler) {
+    return onFailure((ObjectTask<P, ?>) task, handler);
+  }
+
+  /// The same, for a payload of any class.
+  public <P> TaskWorkerBuilder onFailure(ObjectTask<P, ?> task, Failed.Handler<P> handler) {
     return addFailureHandler(task, handler, false);
   }
 
@@ -89,23 +108,30 @@ public final class TaskWorkerBuilder {
   /// not resumed.
   public <P extends Record> TaskWorkerBuilder onFailureFinal(
       Task<P, ?> task, Failed.Handler<P> handler) {
+    return onFailureFinal((ObjectTask<P, ?>) task, handler);
+  }
+
+  /// The same, for a payload of any class.
+  public <P> TaskWorkerBuilder onFailureFinal(ObjectTask<P, ?> task, Failed.Handler<P> handler) {
     return addFailureHandler(task, handler, true);
   }
 
-  private <P extends Record> TaskWorkerBuilder addFailureHandler(
-      Task<P, ?> task, Failed.Handler<P> handler, boolean isFinal) {
+  private <P> TaskWorkerBuilder addFailureHandler(
+      ObjectTask<P, ?> task, Failed.Handler<P> handler, boolean isFinal) {
     requireNonNull(handler, "handler");
+    task.checkDefinition(rules);
     Failed.Handler<P> withRules =
         (failed, item) -> {
           task.signature.rules().applyTo(item);
           handler.handle(failed, item);
         };
     String kind = addQueueOf(task).addHandler(task, isFinal);
-    return configure(
-        worker -> worker.handleFailures(task.queue(), kind, task.signature.payload(), withRules));
+    return configure(worker ->
+        new TaskWiring(worker)
+            .handleFailures(task.queue(), kind, task.signature.payload(), withRules));
   }
 
-  private Registration addQueueOf(Task<?, ?> task) {
+  private Registration addQueueOf(ObjectTask<?, ?> task) {
     QueuesPutRequest queue = task.signature.queue().declaration();
     if (!queues.computeIfAbsent(task.queue(), absent -> queue).equals(queue)) {
       throw new IllegalArgumentException(
@@ -120,6 +146,14 @@ public final class TaskWorkerBuilder {
     return this;
   }
 
+  /// Makes [#build()] return without contacting a node, so that an application can start while none
+  /// is available. The started worker declares its queues and schedules before its first lease. If
+  /// a node refuses them, the worker logs that and stops. See [Worker#awaitDeclarations].
+  public TaskWorkerBuilder declareInBackground() {
+    inBackground = true;
+    return this;
+  }
+
   /// Declares the tasks' queues and schedules, and returns the worker without starting it. This
   /// waits while no node is available. If the API key may not declare them, it only logs a warning.
   ///
@@ -129,14 +163,23 @@ public final class TaskWorkerBuilder {
     if (queues.isEmpty()) {
       throw new IllegalStateException("a worker needs a handler; call handle() before build()");
     }
-    Declarations declarations = new Declarations(client);
+    Declarations declarations = new Declarations(client, rules);
     Worker.Builder worker =
         Worker.builder(client, List.copyOf(queues.keySet()))
             .giveBackUnknownKinds(UNKNOWN_KIND_DELAY)
             .afterMissingQueue(
                 queue -> declarations.registerAgain(requireNonNull(registrations.get(queue))));
-    queues.values().forEach(queue -> TaskRules.assume(worker, queue));
+    TaskWiring wiring = new TaskWiring(worker);
+    wiring.addRules(rules);
+    queues.values().forEach(wiring::assume);
     settings.forEach(change -> change.accept(worker));
+    if (inBackground) {
+      List<QueuesPutRequest> allQueues = List.copyOf(queues.values());
+      List<ObjectTask<?, ?>> allTasks = List.copyOf(tasks);
+      allQueues.forEach(queue -> Declarations.checkAttempts(queue, allTasks));
+      wiring.declareAtStart(() -> declarations.declare(allQueues, allTasks, registrations));
+      return worker.build();
+    }
     // The health probes must already answer while the declarations wait for a node.
     Worker built = worker.build();
     try {

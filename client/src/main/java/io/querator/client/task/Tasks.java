@@ -3,6 +3,7 @@ package io.querator.client.task;
 import static java.util.Objects.requireNonNull;
 
 import io.querator.client.QueratorClient;
+import io.querator.client.work.JsonValues;
 import io.querator.client.work.NewItem;
 import io.querator.client.work.OutboxRow;
 import io.querator.client.work.Producer;
@@ -13,14 +14,14 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
-import org.jspecify.annotations.Nullable;
+import java.util.function.Supplier;
+import tools.jackson.databind.json.JsonMapper;
 
 /// Enqueues the jobs of [Task]s, and builds their workers. Share one instance among all threads, so
 /// that their jobs are batched. Close it before its client, which it leaves open.
 public final class Tasks implements AutoCloseable {
   private final QueratorClient client;
   private final boolean strict;
-  private final @Nullable Strictness strictness;
   private final TaskRules rules;
   private final ArgumentChecks checks;
 
@@ -31,14 +32,13 @@ public final class Tasks implements AutoCloseable {
 
   /// Creates tasks that only log a warning for what [#strict] refuses.
   public Tasks(QueratorClient client) {
-    this(client, false, null);
+    this(client, false, TaskRules.NONE);
   }
 
-  private Tasks(QueratorClient client, boolean strict, @Nullable Strictness strictness) {
+  private Tasks(QueratorClient client, boolean strict, TaskRules rules) {
     this.client = requireNonNull(client, "client");
     this.strict = strict;
-    this.strictness = strictness;
-    this.rules = strictness == null ? TaskRules.NONE : TaskRules.of(strictness);
+    this.rules = rules;
     this.checks = new ArgumentChecks(strict);
   }
 
@@ -47,23 +47,42 @@ public final class Tasks implements AutoCloseable {
   /// type may contain only strings, numbers, booleans, lists, and maps with string keys. The unique
   /// jobs that they enqueue [protect a workflow that has begun][NewItem#protectStarted].
   public static Tasks strict(QueratorClient client) {
-    return new Tasks(client, true, null);
+    return new Tasks(client, true, TaskRules.NONE);
   }
 
   /// Creates tasks with all checks of a release. Use this in new programs.
   public static Tasks strict(QueratorClient client, Strictness strictness) {
-    return new Tasks(client, true, requireNonNull(strictness, "strictness"));
+    return new Tasks(client, true, TaskRules.of(requireNonNull(strictness, "strictness")));
+  }
+
+  /// Like [#strict(QueratorClient, Strictness)], with the modules and settings of your own mapper
+  /// for payloads, results, signals and the values of steps and loops. Producers and workers need
+  /// the same settings. Changing them changes how waiting jobs are read.
+  ///
+  /// @throws IllegalArgumentException if the mapper has default typing
+  public static Tasks strict(QueratorClient client, Strictness strictness, JsonMapper mapper) {
+    return new Tasks(client, true, TaskRules.of(strictness).with(JsonValues.of(mapper)));
   }
 
   /// Blocks until the job is stored durably. A missing queue is created, but an existing queue is
   /// never changed.
   public <P extends Record, R> Job<R> enqueue(Task<P, R> task, P payload) {
+    return enqueue((ObjectTask<P, R>) task, payload);
+  }
+
+  /// The same, for a payload of any class.
+  public <P, R> Job<R> enqueue(ObjectTask<P, R> task, P payload) {
     return enqueueAll(task, List.of(payload)).get(0);
   }
 
   /// Enqueues up to 1,000 jobs in one request. See [Producer#produceAll].
   public <P extends Record, R> List<Job<R>> enqueueAll(Task<P, R> task, List<P> payloads) {
-    List<NewItem> items = payloads.stream().map(payload -> item(task, payload)).toList();
+    return enqueueAll((ObjectTask<P, R>) task, payloads);
+  }
+
+  /// The same, for a payload of any class.
+  public <P, R> List<Job<R>> enqueueAll(ObjectTask<P, R> task, List<P> payloads) {
+    List<NewItem> items = payloads.stream().map(payload -> checkedItem(task, payload)).toList();
     return producer(task).produceAll(items).stream()
         .map(produced -> job(task, produced.id()))
         .toList();
@@ -71,14 +90,37 @@ public final class Tasks implements AutoCloseable {
 
   /// Like [#enqueue], but does not wait for the response. See [Producer#produceAsync].
   public <P extends Record, R> CompletableFuture<Job<R>> enqueueAsync(Task<P, R> task, P payload) {
-    NewItem item = item(task, payload);
+    return enqueueAsync((ObjectTask<P, R>) task, payload);
+  }
+
+  /// The same, for a payload of any class.
+  public <P, R> CompletableFuture<Job<R>> enqueueAsync(ObjectTask<P, R> task, P payload) {
+    return send(task, checkedItem(task, payload));
+  }
+
+  private <R> CompletableFuture<Job<R>> send(ObjectTask<?, R> task, NewItem item) {
     return producer(task).produceAsync(item).thenApply(produced -> job(task, produced.id()));
   }
 
-  private <P extends Record> NewItem item(Task<P, ?> task, P payload) {
+  /// Checks and serializes a job now, and returns a function that enqueues it as [#enqueueAsync]
+  /// does, for example after a commit.
+  ///
+  /// @throws IllegalArgumentException if a node with the default limits would refuse the job
+  public <P, R> Supplier<CompletableFuture<Job<R>>> prepare(ObjectTask<P, R> task, P payload) {
+    NewItem item = checkedItem(task, payload);
+    TaskRules.checkLimits(item);
+    return () -> send(task, item);
+  }
+
+  /// Returns a job for use as a part or a follow-up, written with this object's mapper.
+  public <P> NewItem item(ObjectTask<P, ?> task, P payload) {
+    return rules.check(task.item(payload, false, rules), task.queue());
+  }
+
+  private <P> NewItem checkedItem(ObjectTask<P, ?> task, P payload) {
     NewItem item = task.itemWithoutQueue(payload, strict, rules);
-    if (!rules.since06()) {
-      checks.check(payload);
+    if (!rules.since06() && payload instanceof Record arguments) {
+      checks.check(arguments);
     }
     return rules.check(item, task.queue());
   }
@@ -87,12 +129,17 @@ public final class Tasks implements AutoCloseable {
   ///
   /// @throws IllegalArgumentException if a node with the default limits would refuse the row, or,
   ///   with [Strictness#V0_6], if the payload would not arrive unchanged
-  public <P extends Record> OutboxRow outboxRow(Task<P, ?> task, P payload) {
+  public <P> OutboxRow outboxRow(ObjectTask<P, ?> task, P payload) {
     return task.outboxRow(payload, strict, rules);
   }
 
   /// Returns the handle of a job whose [Job#id()] you have stored. It contacts no node.
   public <R> Job<R> job(Task<?, R> task, String id) {
+    return job((ObjectTask<?, R>) task, id);
+  }
+
+  /// The same, for a payload of any class.
+  public <R> Job<R> job(ObjectTask<?, R> task, String id) {
     return Job.withId(client, task.queue(), id, task.signature.result())
         .with("", rules.plus(task.signature.rules()));
   }
@@ -100,6 +147,11 @@ public final class Tasks implements AutoCloseable {
   /// Returns the handle of the latest job with an alias. The job may still be in the outbox. With
   /// [Strictness#V0_6], the handle throws [IllegalStateException] if that job has another kind.
   public <R> Job<R> jobByAlias(Task<?, R> task, String alias) {
+    return jobByAlias((ObjectTask<?, R>) task, alias);
+  }
+
+  /// The same, for a payload of any class.
+  public <R> Job<R> jobByAlias(ObjectTask<?, R> task, String alias) {
     return Job.withAlias(client, task.queue(), alias, task.signature.result())
         .with(task.kind(), rules.plus(task.signature.rules()));
   }
@@ -107,13 +159,11 @@ public final class Tasks implements AutoCloseable {
   /// Begins a worker for the queues of the tasks that you then give it.
   public TaskWorkerBuilder worker() {
     TaskWorkerBuilder builder = new TaskWorkerBuilder(client, rules);
-    if (strictness != null) {
-      return builder.configure(worker -> worker.strict(strictness));
-    }
+
     return strict ? builder.configure(Worker.Builder::strict) : builder;
   }
 
-  private synchronized Producer producer(Task<?, ?> task) {
+  private synchronized Producer producer(ObjectTask<?, ?> task) {
     if (closed) {
       throw new IllegalStateException("cannot enqueue a job after close()");
     }

@@ -26,7 +26,7 @@ import org.jspecify.annotations.Nullable;
 public final class Failed<P> {
   private final Item<byte[]> item;
   private final FailedJob job;
-  private final Json.Reader<P> arguments;
+  private final Class<P> arguments;
   private final Map<String, Checkpoint> steps = new HashMap<>();
   private final Map<String, Checkpoint> signals = new HashMap<>();
   private final List<Scope> openRounds;
@@ -54,7 +54,7 @@ public final class Failed<P> {
     void handle(Failed<P> failed, Item<byte[]> item) throws Exception;
   }
 
-  Failed(Item<byte[]> item, Json.Reader<P> arguments) {
+  Failed(Item<byte[]> item, Class<P> arguments) {
     if (!item.attempt().leased.hasFailedJob()) {
       throw new Reject(
           "only the queue can add jobs of the kind '%s'; this one names no failed job"
@@ -106,7 +106,9 @@ public final class Failed<P> {
           }
         };
     return Handlers.decode(
-        stored -> arguments.read(stored.payload(), onUnknown), item, () -> started);
+        stored -> item.attempt().rules.json().readPayload(stored.payload(), arguments, onUnknown),
+        item,
+        () -> started);
   }
 
   /// Returns whether a step has returned, even without a value. A step that was interrupted may be

@@ -103,6 +103,7 @@ public final class FakeNode implements AutoCloseable {
   }
 
   private List<Ending> runUntil(Instant end, Worker... workers) {
+    List.of(workers).forEach(worker -> worker.declarations().runOnThisThread());
     List<Ending> endings = new ArrayList<>();
     for (int round = 0; round < ROUNDS_MAX; round++) {
       int before = endings.size();

@@ -103,12 +103,14 @@ final class Gathers {
           QueuePart.newBuilder().setPart(all.size()).setResult(result).setOrigin(origin).build());
     }
     return new Parts(
+        attempt.rules,
         QueuePartCounts.newBuilder().setTotal(all.size()).setCompleted(all.size()).build(),
         pivot -> all.subList(pivot, all.size()));
   }
 
   private Parts leasedParts() {
     return new Parts(
+        attempt.rules,
         attempt.leased.getParts(),
         pivot -> {
           try {

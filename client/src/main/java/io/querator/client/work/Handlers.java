@@ -77,7 +77,7 @@ record Handlers(
         // A program with its own codec may not have Jackson.
         String problem =
             e.getClass().getName().startsWith("tools.jackson.")
-                ? JsonFields.problem(e, new String(item.payload(), UTF_8))
+                ? item.attempt().rules.json().fields.problem(e, new String(item.payload(), UTF_8))
                 : "its codec throws " + e.getClass().getName();
         item.attempt().workflow().unreadable().report("the payload", problem);
       }

@@ -70,8 +70,10 @@ public final class Item<T> {
   /// @param text the value as it was sent
   public record Signal(String name, String text) {
     /// Reads the value as JSON. Text that is not JSON is read as a string.
+    ///
+    /// If the tasks have their own mapper, call this on the handler's thread or in a step.
     public <V> V value(Class<V> type) {
-      return Json.parseOrQuote(text, type);
+      return JsonValues.current().parse(Json.quoteUnlessValid(text), type);
     }
   }
 
@@ -231,7 +233,7 @@ public final class Item<T> {
 
   /// The parts of the last split.
   public Parts parts() {
-    return new Parts(attempt.leased.getParts(), attempt.store::parts);
+    return new Parts(attempt.rules, attempt.leased.getParts(), attempt.store::parts);
   }
 
   /// In a queue with `keep`, the last ten failed attempts, oldest first.
@@ -254,7 +256,7 @@ public final class Item<T> {
   public void setResult(Object value) {
     outputs().checkNoSplit();
     try {
-      byte[] json = Json.encode(value, attempt.rules.namedZones());
+      byte[] json = attempt.rules.json().encode(value, attempt.rules.namedZones());
       Class<?> type = requireNonNullElse(attempt.resultType, ValueChange.typeOf(value));
       attempt.rules.refuse(attempt.rules.findChange("result", value, json, type), queue());
       outputs().result(new String(json, UTF_8));

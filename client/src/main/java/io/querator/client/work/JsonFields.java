@@ -4,7 +4,7 @@ import com.fasterxml.jackson.annotation.JsonAlias;
 import com.fasterxml.jackson.annotation.JsonIgnore;
 import com.fasterxml.jackson.annotation.JsonIgnoreProperties;
 import java.lang.reflect.Field;
-import java.lang.reflect.Method;
+import java.lang.reflect.Modifier;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.LinkedHashSet;
@@ -19,6 +19,7 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import tools.jackson.core.JacksonException;
 import tools.jackson.core.JsonParser;
+import tools.jackson.databind.AnnotationIntrospector;
 import tools.jackson.databind.BeanDescription;
 import tools.jackson.databind.DeserializationConfig;
 import tools.jackson.databind.DeserializationContext;
@@ -33,16 +34,17 @@ import tools.jackson.databind.deser.std.DelegatingDeserializer;
 import tools.jackson.databind.exc.MismatchedInputException;
 import tools.jackson.databind.exc.ValueInstantiationException;
 import tools.jackson.databind.introspect.Annotated;
+import tools.jackson.databind.introspect.AnnotatedClass;
+import tools.jackson.databind.introspect.AnnotationIntrospectorPair;
 import tools.jackson.databind.introspect.BeanPropertyDefinition;
 import tools.jackson.databind.introspect.ClassIntrospector;
-import tools.jackson.databind.introspect.JacksonAnnotationIntrospector;
 import tools.jackson.databind.node.ObjectNode;
 import tools.jackson.databind.util.ClassUtil;
 
 /// Finds out how the fields of stored JSON differ from those of today's classes.
 final class JsonFields {
   /// The properties that a class writes, which include helpers such as `isHeavy()`.
-  private static final ClassValue<Set<String>> WRITTEN =
+  private final ClassValue<Set<String>> written =
       new ClassValue<>() {
         @Override
         protected Set<String> computeValue(Class<?> type) {
@@ -53,13 +55,36 @@ final class JsonFields {
         }
       };
 
+  /// The fields that hold the state of a class. Empty if they are closed to reflection.
+  final ClassValue<Optional<List<Field>>> state =
+      new ClassValue<>() {
+        @Override
+        protected Optional<List<Field>> computeValue(Class<?> type) {
+          if (isOfJdk(type)) {
+            return Optional.empty();
+          }
+          List<Field> fields =
+              Stream.<Class<?>>iterate(type, each -> !isOfJdk(each), Class::getSuperclass)
+                  .flatMap(each -> Stream.of(each.getDeclaredFields()))
+                  .filter(
+                      field -> (field.getModifiers() & (Modifier.STATIC | Modifier.TRANSIENT)) == 0)
+                  .filter(field -> !field.isSynthetic() && !isIgnored(type, field))
+                  .toList();
+          return Optional.of(fields).filter(all -> all.stream().allMatch(Field::trySetAccessible));
+        }
+      };
+
+  private final JsonValues values;
+
   /// @param unknown the paths of the fields that the type neither has nor lists as [Retired]
   record Read<V>(V value, Set<List<String>> unknown) {}
 
-  private JsonFields() {}
+  JsonFields(JsonValues values) {
+    this.values = values;
+  }
 
-  private static BeanDescription describe(Class<?> type) {
-    SerializationConfig config = Json.MAPPER.serializationConfig();
+  private BeanDescription describe(Class<?> type) {
+    SerializationConfig config = values.mapper.serializationConfig();
     ClassIntrospector classes = config.classIntrospectorInstance().forOperation(config);
     JavaType resolved = config.constructType(type);
     return classes.introspectForSerialization(
@@ -67,19 +92,25 @@ final class JsonFields {
   }
 
   /// Whether the application has told Jackson to leave a field of this class out.
-  static boolean isIgnored(Class<?> type, Field field) {
-    JsonIgnoreProperties listed =
-        describe(type).getClassInfo().getAnnotation(JsonIgnoreProperties.class);
+  private boolean isIgnored(Class<?> type, Field field) {
+    // Unlike reflection, this also has the annotations of mix-ins.
+    AnnotatedClass annotated = describe(type).getClassInfo();
+    JsonIgnoreProperties listed = annotated.getAnnotation(JsonIgnoreProperties.class);
     String name = field.getName().toLowerCase(Locale.ROOT);
-    Stream<Method> getters =
-        Stream.of(type.getMethods())
-            .filter(method ->
-                List.of(name, "get" + name, "is" + name)
-                    .contains(method.getName().toLowerCase(Locale.ROOT)));
+    List<String> names = List.of(name, "get" + name, "is" + name);
+    List<Annotated> members = new ArrayList<>();
+    annotated.fields().forEach(members::add);
+    members.removeIf(other -> !other.getName().equals(field.getName()));
+    annotated.memberMethods().forEach(members::add);
     return (listed != null && List.of(listed.value()).contains(field.getName()))
-        || Stream.concat(Stream.of(field), getters)
+        || members.stream()
+            .filter(member -> names.contains(member.getName().toLowerCase(Locale.ROOT)))
             .map(member -> member.getAnnotation(JsonIgnore.class))
             .anyMatch(ignore -> ignore != null && ignore.value());
+  }
+
+  private static boolean isOfJdk(Class<?> type) {
+    return type.getName().startsWith("java.") || type.getClassLoader() == null;
   }
 
   static boolean isTree(Object value) {
@@ -92,7 +123,7 @@ final class JsonFields {
   }
 
   /// Collects the unknown fields of one value while Jackson reads it.
-  static final class Unknown extends DeserializationProblemHandler {
+  final class Unknown extends DeserializationProblemHandler {
     private final Set<String> names = new HashSet<>();
     boolean sawRetired;
 
@@ -106,7 +137,7 @@ final class JsonFields {
       Class<?> type = bean instanceof Class<?> given ? given : bean.getClass();
       if (isRetired(type, name)) {
         sawRetired = true;
-      } else if (!WRITTEN.get(type).contains(name)) {
+      } else if (!written.get(type).contains(name)) {
         names.add(name);
       }
       return false;
@@ -141,9 +172,9 @@ final class JsonFields {
   }
 
   /// Returns a missing node if the value cannot be written, as when a helper fails on a null field.
-  private static JsonNode rewrite(Object value) {
+  private JsonNode rewrite(Object value) {
     try {
-      return tree(Json.Stored.text(value, false));
+      return tree(values.storedText(value, false));
     } catch (RuntimeException unwritable) {
       return Json.MAPPER.missingNode();
     }
@@ -154,11 +185,11 @@ final class JsonFields {
   }
 
   /// Returns a field that `value` has, but the object from which it was read does not.
-  static Optional<String> firstMissing(String json, Object value) {
+  Optional<String> firstMissing(String json, Object value) {
     JsonNode stored = tree(json);
     // With @JsonInclude, the value does not write the very field that is missing.
     return Stream.concat(
-            rewrite(value).propertyNames().stream(), WRITTEN.get(value.getClass()).stream())
+            rewrite(value).propertyNames().stream(), written.get(value.getClass()).stream())
         .filter(name -> !stored.has(name))
         .findFirst();
   }
@@ -181,8 +212,8 @@ final class JsonFields {
         + Json.text(added).substring(1);
   }
 
-  /// Returns an unknown field of the record that could not be created. Jackson reports none then.
-  static Optional<String> unknownBeside(RuntimeException error, byte[] json) {
+  /// Returns an unknown field of the object that could not be created. Jackson reports none then.
+  Optional<String> unknownBeside(RuntimeException error, byte[] json) {
     if (!(error instanceof JacksonException failure) || !Json.isValid(json, "{")) {
       return Optional.empty();
     }
@@ -201,8 +232,8 @@ final class JsonFields {
         : Optional.empty();
   }
 
-  private static Optional<String> firstUnknown(JsonNode object, Class<?> type) {
-    if (!type.isRecord() || type.isAnnotationPresent(JsonIgnoreProperties.class)) {
+  private Optional<String> firstUnknown(JsonNode object, Class<?> type) {
+    if (isOfJdk(type) || type.isAnnotationPresent(JsonIgnoreProperties.class)) {
       return Optional.empty();
     }
     List<String> aliases =
@@ -212,12 +243,12 @@ final class JsonFields {
             .toList();
     return object.propertyNames().stream()
         .filter(name ->
-            !WRITTEN.get(type).contains(name) && !aliases.contains(name) && !isRetired(type, name))
+            !written.get(type).contains(name) && !aliases.contains(name) && !isRetired(type, name))
         .findFirst();
   }
 
   /// Says which field could not be read. Jackson's own message would quote the field's value.
-  static String problem(Throwable error, String json) {
+  String problem(Throwable error, String json) {
     if (!(error instanceof JacksonException failure)) {
       return "reading it throws " + error.getClass().getName();
     }
@@ -233,7 +264,7 @@ final class JsonFields {
     String subject = path.isEmpty() ? "the value" : "the field '" + String.join(".", path) + "'";
     if (failure instanceof ValueInstantiationException refused) {
       Class<?> type = refused.getType().getRawClass();
-      Set<String> missing = new TreeSet<>(WRITTEN.get(type));
+      Set<String> missing = new TreeSet<>(written.get(type));
       missing.removeAll(node.propertyNames());
       return "the constructor of "
           + type.getSimpleName()
@@ -253,8 +284,12 @@ final class JsonFields {
 
   /// A class for the responses of an API often has `ignoreUnknown`. A checkpoint was written by
   /// that class itself, so an unknown field in it still means that the class has changed.
-  static final class NoticeUnknown extends JacksonAnnotationIntrospector {
+  static final class NoticeUnknown extends AnnotationIntrospectorPair {
     private static final long serialVersionUID = 1;
+
+    NoticeUnknown(AnnotationIntrospector annotations) {
+      super(annotations, nopInstance());
+    }
 
     @Override
     public JsonIgnoreProperties.Value findPropertyIgnoralByName(

@@ -111,7 +111,11 @@ final class Loops {
     if (names.isEmpty()) {
       return "";
     }
-    JsonFields.firstMissing(stored.getValue(), state.value())
+    attempt
+        .rules
+        .json()
+        .fields
+        .firstMissing(stored.getValue(), state.value())
         .ifPresent(missing ->
             unreadable.report(
                 what,

@@ -25,17 +25,18 @@ public final class NewItem {
   private final QueueProduceItem message;
   private final String key;
 
-  /// How a task's payload would change. Only the item's sender knows whether to refuse that.
-  final @Nullable ValueChange change;
+  /// Null unless the item belongs to a task. Only its sender knows whether to refuse it.
+  final TaskRules.@Nullable Written written;
 
-  private NewItem(QueueProduceItem.Builder message, String key, @Nullable ValueChange change) {
+  private NewItem(
+      QueueProduceItem.Builder message, String key, TaskRules.@Nullable Written written) {
     this.message = message.build();
     this.key = key;
-    this.change = change;
+    this.written = written;
   }
 
   private NewItem with(QueueProduceItem.Builder changed) {
-    return new NewItem(changed, key, change);
+    return new NewItem(changed, key, written);
   }
 
   /// Creates an item whose payload is serialized with Jackson, with the encoding `json`.
@@ -61,8 +62,8 @@ public final class NewItem {
     return of(payload, "bytes");
   }
 
-  static NewItem ofJson(byte[] payload, @Nullable ValueChange change) {
-    return new NewItem(fields(payload, "json"), "", change);
+  static NewItem ofJson(byte[] payload, TaskRules.@Nullable Written written) {
+    return new NewItem(fields(payload, "json"), "", written);
   }
 
   private static NewItem of(byte[] payload, String encoding) {
@@ -231,7 +232,7 @@ public final class NewItem {
       throw new IllegalArgumentException(
           "idempotencyKey must not be empty; leave it out to get a random one");
     }
-    return new NewItem(message.toBuilder(), encodable("idempotencyKey", value), change);
+    return new NewItem(message.toBuilder(), encodable("idempotencyKey", value), written);
   }
 
   /// UTF-8 has no form for half of a surrogate pair, and Java would silently write `?` instead.

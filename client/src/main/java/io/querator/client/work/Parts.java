@@ -1,7 +1,5 @@
 package io.querator.client.work;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
-
 import io.querator.client.message.QueuePart;
 import io.querator.client.message.QueuePartCounts;
 import java.util.ArrayDeque;
@@ -18,6 +16,8 @@ import java.util.stream.StreamSupport;
 ///
 /// If the split's timeout has passed, [#completed] and [#failed] add up to less than [#total].
 public final class Parts implements Iterable<Parts.Part> {
+  final TaskRules rules;
+
   private final QueuePartCounts counts;
   private final IntFunction<List<QueuePart>> pages;
 
@@ -35,13 +35,16 @@ public final class Parts implements Iterable<Parts.Part> {
     }
 
     /// Reads the result as JSON.
+    ///
+    /// If the tasks have their own mapper, call this on the handler's thread or in a step.
     public <R> R result(Class<R> type) {
-      return Json.decode(resultText.getBytes(UTF_8), type);
+      return JsonValues.current().parse(resultText, type);
     }
   }
 
   /// @param pages returns the page that starts at a part number
-  Parts(QueuePartCounts counts, IntFunction<List<QueuePart>> pages) {
+  Parts(TaskRules rules, QueuePartCounts counts, IntFunction<List<QueuePart>> pages) {
+    this.rules = rules;
     this.counts = counts;
     this.pages = pages;
   }

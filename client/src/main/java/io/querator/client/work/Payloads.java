@@ -40,15 +40,16 @@ final class Payloads {
 
   /// Decodes the arguments of a task, which a newer producer may have extended.
   static <T> Decoder<T> arguments(Class<T> type) {
-    Json.Reader<T> json = Json.reader(type);
     return item -> {
+      JsonValues json = item.attempt().rules.json();
       try {
-        return json.read(item.payload(), name -> unknownArgument(item, name));
+        return json.readPayload(item.payload(), type, name -> unknownArgument(item, name));
       } catch (RuntimeException e) {
         // A renamed argument is both missing and unknown, and must not end the jobs that are
         // waiting.
         if (item.attempt().rules.since06()) {
-          JsonFields.unknownBeside(e, item.payload())
+          json.fields
+              .unknownBeside(e, item.payload())
               .ifPresent(name -> unknownArgument(item, name));
         }
         throw e;

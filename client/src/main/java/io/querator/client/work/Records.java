@@ -183,17 +183,21 @@ final class Records {
     }
   }
 
-  /// Stores a value as JSON, and returns the checkpoint that is stored afterwards.
+  /// Stores a record of the SDK as JSON, and returns the checkpoint that is stored afterwards.
   Checkpoint write(QueueCheckpointRequest.Builder request, @Nullable Object value) {
-    return write(request.setValue(encode(request.getName(), value, "")));
+    return write(request.setValue(encode(JsonValues.DEFAULT, request.getName(), value, "")));
   }
 
-  /// Returns the JSON of a checkpoint, or rejects the job.
+  /// Returns the JSON of the application's value, or rejects the job.
   ///
   /// @param carried a JSON object with further fields, or empty
   String encode(String name, @Nullable Object value, String carried) {
+    return encode(attempt.rules.json(), name, value, carried);
+  }
+
+  private String encode(JsonValues values, String name, @Nullable Object value, String carried) {
     try {
-      String json = Json.Stored.text(value, attempt.rules.namedZones());
+      String json = values.storedText(value, attempt.rules.namedZones());
       return Outputs.storable(
           "a value", carried.isEmpty() ? json : JsonFields.merge(json, carried), valueBytesMax());
     } catch (RuntimeException e) {

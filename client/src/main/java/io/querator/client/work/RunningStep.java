@@ -14,6 +14,7 @@ final class RunningStep {
   private static final ThreadLocal<@Nullable WeakReference<RunningStep>> CREATOR =
       new InheritableThreadLocal<>();
 
+  final Attempt attempt;
   final Step<?> step;
   final Thread thread = Thread.currentThread();
   final boolean onHandlerThread = Attempt.current().isPresent();
@@ -38,7 +39,8 @@ final class RunningStep {
   /// Set by a thread that this step has created, if a step on it has failed or could not start.
   volatile boolean incomplete;
 
-  RunningStep(Step<?> step) {
+  RunningStep(Attempt attempt, Step<?> step) {
+    this.attempt = attempt;
     this.step = step;
   }
 

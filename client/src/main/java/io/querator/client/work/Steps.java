@@ -58,7 +58,7 @@ record Steps(
     attempt.probe.before(step.toString());
     checkNotCancelled(step);
     checkNoTransaction();
-    RunningStep running = new RunningStep(step);
+    RunningStep running = new RunningStep(attempt, step);
     int others = attempt.stepStarts(running);
     try {
       checkRoundIsOpen(step.scope(), step.name());

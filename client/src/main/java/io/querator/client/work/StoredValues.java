@@ -15,7 +15,7 @@ final class StoredValues {
     if (type == Void.class || JobHandle.class.isAssignableFrom(type)) {
       return;
     }
-    if (!Json.Stored.isReadable(type)) {
+    if (!attempt.rules.json().isReadable(type)) {
       throw attempt.reject(
           "%s cannot start, because no JSON can be read as %s; declare a record or an array"
               .formatted(what, type.getName()));
@@ -38,14 +38,16 @@ final class StoredValues {
     String json = records.encode(request.getName(), value, "");
     V arrived;
     try {
-      arrived = Json.Stored.parse(json, step.type(), attempt);
+      arrived = attempt.rules.json().parseStored(json, step.type(), attempt);
     } catch (RuntimeException e) {
       // The value is kept, so that the step does not run again once its type is corrected.
       records.write(request.setValue(json));
       throw misfit(attempt, step.toString(), e);
     }
     ValueChange change =
-        attempt.rules.compares(step.type()) ? ValueChange.between("value", value, arrived) : null;
+        attempt.rules.compares(step.type())
+            ? ValueChange.between(attempt.rules.json(), "value", value, arrived)
+            : null;
     if (change != null) {
       check(attempt, step + " has run, but its value", change);
     }
@@ -86,7 +88,7 @@ final class StoredValues {
   static <V> V decodeSaved(Attempt attempt, String what, Checkpoint saved, Class<V> type) {
     String json = Json.quoteUnlessValid(saved.getValue());
     if (attempt.workflow().records().isFresh(saved)) {
-      return Json.Stored.parse(json, type, attempt);
+      return attempt.rules.json().parseStored(json, type, attempt);
     }
     return withoutUnknown(attempt, what, readEarlier(attempt, what, json, type));
   }
@@ -104,7 +106,9 @@ final class StoredValues {
   static <V> JsonFields.Read<V> read(
       Attempt attempt, String what, String json, Class<V> type, boolean fresh) {
     try {
-      return fresh ? Json.Stored.read(json, type, attempt) : readEarlier(attempt, what, json, type);
+      return fresh
+          ? attempt.rules.json().readStored(json, type, attempt)
+          : readEarlier(attempt, what, json, type);
     } catch (RuntimeException e) {
       throw misfit(attempt, what, e);
     }
@@ -113,9 +117,9 @@ final class StoredValues {
   private static <V> JsonFields.Read<V> readEarlier(
       Attempt attempt, String what, String json, Class<V> type) {
     try {
-      return Json.Stored.read(json, type, attempt);
+      return attempt.rules.json().readStored(json, type, attempt);
     } catch (RuntimeException e) {
-      attempt.workflow().unreadable().report(what, JsonFields.problem(e, json));
+      attempt.workflow().unreadable().report(what, attempt.rules.json().fields.problem(e, json));
       throw e;
     }
   }
@@ -140,7 +144,7 @@ final class StoredValues {
     }
     try {
       return attempt.rules.since06()
-          ? Json.parseWithoutRounding(Json.quoteUnlessValid(signal.text()), type)
+          ? attempt.rules.json().parseWithoutRounding(Json.quoteUnlessValid(signal.text()), type)
           : signal.value(type);
     } catch (RuntimeException e) {
       throw attempt.strict ? undecodable(signal, e.getMessage()) : e;

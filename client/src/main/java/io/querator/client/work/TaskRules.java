@@ -2,8 +2,8 @@ package io.querator.client.work;
 
 import static java.util.Objects.requireNonNull;
 
-import io.querator.client.QueueDeclaration;
-import io.querator.client.message.QueuesPutRequest;
+import io.querator.client.QueratorException;
+import java.util.List;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.jspecify.annotations.Nullable;
 
@@ -11,11 +11,13 @@ import org.jspecify.annotations.Nullable;
 /// this record; applications set the options on a task or a [Worker.Builder].
 ///
 /// @param since06 whether the rules of [Strictness#V0_6] apply
-public record TaskRules(boolean since06, boolean namedZones, boolean failureBody) {
-  public static final TaskRules NONE = new TaskRules(false, false, false);
-  public static final TaskRules SINCE_06 = new TaskRules(true, false, false);
-  public static final TaskRules NAMED_ZONES = new TaskRules(false, true, false);
-  public static final TaskRules FAILURE_BODY = new TaskRules(false, false, true);
+/// @param mapper the application's own mapper, or null for the default
+public record TaskRules(
+    boolean since06, boolean namedZones, boolean failureBody, @Nullable JsonValues mapper) {
+  public static final TaskRules NONE = new TaskRules(false, false, false, null);
+  public static final TaskRules SINCE_06 = new TaskRules(true, false, false, null);
+  public static final TaskRules NAMED_ZONES = new TaskRules(false, true, false, null);
+  public static final TaskRules FAILURE_BODY = new TaskRules(false, false, true, null);
 
   /// The modes before 0.6 only warn, which is not worth comparing every value of a type.
   private static final int SAMPLES_MAX = 100;
@@ -28,6 +30,14 @@ public record TaskRules(boolean since06, boolean namedZones, boolean failureBody
         }
       };
 
+  /// How the payload of a task was written.
+  record Written(boolean withDefaultMapper, @Nullable ValueChange change) {}
+
+  /// Returns the options of the worker that has received the parts.
+  public static TaskRules of(Parts parts) {
+    return parts.rules;
+  }
+
   public static TaskRules of(Strictness strictness) {
     return switch (strictness) {
       case V0_6 -> SINCE_06;
@@ -37,19 +47,45 @@ public record TaskRules(boolean since06, boolean namedZones, boolean failureBody
   /// Returns the options that either side has turned on.
   public TaskRules plus(TaskRules other) {
     return new TaskRules(
-        since06 || other.since06, namedZones || other.namedZones, failureBody || other.failureBody);
+        since06 || other.since06,
+        namedZones || other.namedZones,
+        failureBody || other.failureBody,
+        mapper != null ? mapper : other.mapper);
+  }
+
+  public TaskRules with(JsonValues own) {
+    return new TaskRules(since06, namedZones, failureBody, own);
+  }
+
+  JsonValues json() {
+    return mapper != null ? mapper : JsonValues.DEFAULT;
+  }
+
+  /// Like [Codec#json], with these options' mapper.
+  public <T> Codec<T> codec(Class<T> type) {
+    return payload -> json().readPayload(payload, type, null);
+  }
+
+  /// Refuses a class as which no payload can be read, or whose JSON names classes.
+  public void checkPayloadType(Class<?> type) {
+    JsonTypes.checkPayload(json(), type);
   }
 
   /// Writes a value as JSON. The item remembers for [#check] whether the value would change.
   ///
   /// @param root begins the path in a message, such as `payload`
   public NewItem item(String root, Object value) {
-    byte[] json = Json.encode(requireNonNull(value, root), namedZones);
-    return NewItem.ofJson(json, findChange(root, value, json, ValueChange.typeOf(value)));
+    return item(root, value, ValueChange.typeOf(value));
+  }
+
+  /// Like [#item(String, Object)], for a value that is going to be read as `type`.
+  public NewItem item(String root, Object value, Class<?> type) {
+    byte[] json = json().encode(requireNonNull(value, root), namedZones);
+    return NewItem.ofJson(json, new Written(mapper == null, findChange(root, value, json, type)));
   }
 
   @Nullable ValueChange findChange(String root, Object value, byte[] json, Class<?> type) {
-    return compares(type) ? ValueChange.inJson(root, value, json, type) : null;
+    return compares(type) ? ValueChange.inJson(json(), root, value, json, type) : null;
   }
 
   /// Whether the next value of this type is compared with what its JSON gives back.
@@ -63,8 +99,24 @@ public record TaskRules(boolean since06, boolean namedZones, boolean failureBody
 
   /// Refuses an [#item] whose value would change. The modes before 0.6 only warn.
   public NewItem check(NewItem item, String queue) {
-    refuse(item.change, queue);
+    if (item.written == null) {
+      return item;
+    }
+    if (mapper != null && item.written.withDefaultMapper()) {
+      throw new IllegalArgumentException(
+          "task.item(payload) does not use the mapper of this worker's tasks; call tasks.item(task, payload)");
+    }
+    refuse(item.written.change(), queue);
     return item;
+  }
+
+  /// Refuses an item that a node with the default limits would refuse.
+  public static void checkLimits(NewItem item) {
+    try {
+      ProduceChecks.check(List.of(item), NewItem.keyOf(List.of(item)));
+    } catch (QueratorException e) {
+      throw new IllegalArgumentException(e.getMessage(), e);
+    }
   }
 
   void refuse(@Nullable ValueChange change, String queue) {
@@ -101,12 +153,5 @@ public record TaskRules(boolean since06, boolean namedZones, boolean failureBody
         StoredValues.requireResult(attempt, result);
       }
     };
-  }
-
-  /// Gives a worker the settings to assume if its API key may not read those of the queue.
-  public static void assume(Worker.Builder worker, QueuesPutRequest declaration) {
-    worker.declared.put(
-        declaration.getQueueName(),
-        new QueueDeclaration(declaration).existingQueue(QueueTimes.ASSUMED));
   }
 }

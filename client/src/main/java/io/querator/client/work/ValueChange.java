@@ -30,38 +30,43 @@ record ValueChange(String path, String why) {
     return value instanceof ZoneId ? ZoneId.class : value.getClass();
   }
 
-  static @Nullable ValueChange inJson(String root, Object sent, byte[] json, Class<?> type) {
+  static @Nullable ValueChange inJson(
+      JsonValues values, String root, Object sent, byte[] json, Class<?> type) {
     try {
       Optional<Object> copy =
-          type.isInstance(sent) && type.isRecord() ? PlainRecords.copy(sent) : Optional.empty();
-      return between(root, sent, copy.isPresent() ? copy.get() : Json.decode(json, type));
+          values == JsonValues.DEFAULT && type.isInstance(sent) && type.isRecord()
+              ? PlainRecords.copy(sent)
+              : Optional.empty();
+      return between(values, root, sent, copy.isPresent() ? copy.get() : values.decode(json, type));
     } catch (RuntimeException | AssertionError e) {
-      return unreadable(root, e, new String(json, UTF_8));
+      return unreadable(values, root, e, new String(json, UTF_8));
     }
   }
 
   static @Nullable ValueChange inCheckpoint(
       Attempt attempt, @Nullable Object sent, String json, Class<?> type) {
+    JsonValues values = attempt.rules.json();
     try {
       return attempt.rules.compares(type)
-          ? between("value", sent, Json.Stored.parse(json, type, attempt))
+          ? between(values, "value", sent, values.parseStored(json, type, attempt))
           : null;
     } catch (RuntimeException | AssertionError e) {
-      return unreadable("value", e, json);
+      return unreadable(values, "value", e, json);
     }
   }
 
-  private static ValueChange unreadable(String root, Throwable error, String json) {
+  private static ValueChange unreadable(
+      JsonValues values, String root, Throwable error, String json) {
     return new ValueChange(
         root,
-        JsonFields.problem(error, json)
+        values.fields.problem(error, json)
             + "; use a record, or another class that Jackson can create");
   }
 
   static @Nullable ValueChange between(
-      String root, @Nullable Object sent, @Nullable Object arrived) {
+      JsonValues values, String root, @Nullable Object sent, @Nullable Object arrived) {
     try {
-      ValueChange change = new ValueComparison().compare(sent, arrived);
+      ValueChange change = new ValueComparison(values).compare(sent, arrived);
       return change == null ? null : change.under(root);
     } catch (RuntimeException | IllegalAccessException | StackOverflowError e) {
       return new ValueChange(

@@ -1,7 +1,6 @@
 package io.querator.client.work;
 
 import java.lang.reflect.Field;
-import java.lang.reflect.Modifier;
 import java.net.URL;
 import java.time.ZonedDateTime;
 import java.util.ArrayList;
@@ -32,30 +31,17 @@ final class ValueComparison {
   private static final String EXPOSE =
       "use a record, give the field a getter and a setter, or mark it with @JsonIgnore";
 
-  /// The fields that hold the state of a class. Empty if they are closed to reflection.
-  private static final ClassValue<Optional<List<Field>>> FIELDS =
-      new ClassValue<>() {
-        @Override
-        protected Optional<List<Field>> computeValue(Class<?> type) {
-          if (isOfJdk(type)) {
-            return Optional.empty();
-          }
-          List<Field> fields =
-              Stream.<Class<?>>iterate(type, each -> !isOfJdk(each), Class::getSuperclass)
-                  .flatMap(each -> Stream.of(each.getDeclaredFields()))
-                  .filter(
-                      field -> (field.getModifiers() & (Modifier.STATIC | Modifier.TRANSIENT)) == 0)
-                  .filter(field -> !field.isSynthetic() && !JsonFields.isIgnored(type, field))
-                  .toList();
-          return Optional.of(fields).filter(all -> all.stream().allMatch(Field::trySetAccessible));
-        }
-      };
+  private final JsonValues json;
 
   /// The objects that were reached, to which `@JsonBackReference` can lead back.
   private @Nullable Set<Object> seen;
 
-  private static boolean isOfJdk(Class<?> type) {
-    return type.getName().startsWith("java.") || type.getClassLoader() == null;
+  ValueComparison(JsonValues json) {
+    this.json = json;
+  }
+
+  private String text(@Nullable Object value) {
+    return json.storedText(value, false);
   }
 
   @Nullable ValueChange compare(@Nullable Object sent, @Nullable Object arrived)
@@ -68,7 +54,7 @@ final class ValueComparison {
       return change("it would become null", EXPOSE);
     }
     if (sent == null) {
-      return Json.text(arrived).equals("null")
+      return text(arrived).equals("null")
           ? null
           : change("null would be replaced by a default", EXPOSE);
     }
@@ -104,7 +90,7 @@ final class ValueComparison {
       return null;
     }
     Optional<List<Field>> fields =
-        sent instanceof Enum ? Optional.empty() : FIELDS.get(sent.getClass());
+        sent instanceof Enum ? Optional.empty() : json.fields.state.get(sent.getClass());
     return fields.isPresent()
         ? compareFields(fields.get(), sent, arrived)
         : compareOpaque(sent, arrived);
@@ -176,9 +162,9 @@ final class ValueComparison {
   }
 
   /// Pairs the elements of sets that have no `equals`.
-  private static List<Object> sortByJson(Collection<Object> elements) {
+  private List<Object> sortByJson(Collection<Object> elements) {
     Map<Object, String> texts = new IdentityHashMap<>();
-    elements.forEach(element -> texts.put(element, Json.Stored.text(element, false)));
+    elements.forEach(element -> texts.put(element, text(element)));
     return elements.stream().sorted(Comparator.comparing(texts::get)).toList();
   }
 
@@ -202,7 +188,7 @@ final class ValueComparison {
     return null;
   }
 
-  private static @Nullable ValueChange compareOpaque(Object sent, Object arrived) {
+  private @Nullable ValueChange compareOpaque(Object sent, Object arrived) {
     if (sent instanceof ZonedDateTime before
         && arrived instanceof ZonedDateTime after
         && before.isEqual(after)) {
@@ -214,7 +200,7 @@ final class ValueComparison {
     // URL.equals would look the host up.
     boolean same =
         (!(sent instanceof URL) && Objects.deepEquals(sent, arrived))
-            || (lacksEquals(sent) && Json.text(sent).equals(Json.text(arrived)));
+            || (lacksEquals(sent) && text(sent).equals(text(arrived)));
     return same
         ? null
         : change(

@@ -42,6 +42,7 @@ import org.jspecify.annotations.Nullable;
 public final class Worker implements AutoCloseable {
   private final WorkerSettings settings;
   private final WorkLoop loop;
+  private final PendingDeclarations declarations;
   private final List<String> queueNames;
   private final @Nullable ThreadFactory threads;
   private final @Nullable HealthProbes probes;
@@ -52,7 +53,9 @@ public final class Worker implements AutoCloseable {
       Queues queues,
       WorkerSettings settings,
       @Nullable ThreadFactory threads,
-      @Nullable InetSocketAddress health) {
+      @Nullable InetSocketAddress health,
+      PendingDeclarations declarations) {
+    this.declarations = declarations;
     this.threads = threads;
     this.settings = settings;
     this.queueNames = queues.all().stream().map(QueueCalls::queue).toList();
@@ -102,11 +105,26 @@ public final class Worker implements AutoCloseable {
     if (!started.compareAndSet(false, true)) {
       throw new IllegalStateException("a worker runs once; build another");
     }
-    if (threads != null) {
-      threads.newThread(this::runLoop).start();
+    if (threads == null) {
+      keepJvmAlive(this::runLoop);
       return;
     }
-    Thread thread = Threads.daemon("querator-worker-" + settings.name(), this::runLoop);
+    Thread thread = threads.newThread(this::runLoop);
+    thread.start();
+    // A virtual thread is always a daemon. Java 17 has no Thread.isVirtual().
+    if (thread.getClass().getName().matches("java[.]lang[.].*VirtualThread")) {
+      keepJvmAlive(() -> {
+        try {
+          thread.join();
+        } catch (InterruptedException e) {
+          stop();
+        }
+      });
+    }
+  }
+
+  private void keepJvmAlive(Runnable during) {
+    Thread thread = Threads.daemon("querator-worker-" + settings.name(), during);
     thread.setDaemon(false);
     thread.start();
   }
@@ -114,6 +132,7 @@ public final class Worker implements AutoCloseable {
   private void runLoop() {
     try {
       try (probes) {
+        declarations.runUntilCancelled();
         loop.run();
       }
       ended.complete(summary());
@@ -156,16 +175,32 @@ public final class Worker implements AutoCloseable {
   /// then cancelled, and their items are released without counting the attempt.
   public void stop() {
     loop.stop(settings.patience().grace());
+    declarations.cancel();
   }
 
   /// Like [#stop()], but without a grace period. It also ends a grace period that has begun.
   public void stopNow() {
     loop.stop(Duration.ZERO);
+    declarations.cancel();
   }
 
   /// Whether the worker has started and has not stopped yet.
   public boolean isRunning() {
     return started.get() && !ended.isDone();
+  }
+
+  /// Returns what the readiness probe reports.
+  public Health health() {
+    return ended.isDone() ? Health.STOPPING : loop.health();
+  }
+
+  /// Waits for the declarations that a started worker makes [in the
+  /// background][io.querator.client.task.TaskWorkerBuilder#declareInBackground()].
+  ///
+  /// @return false if the worker is still waiting for a node, or was stopped first
+  /// @throws RuntimeException the refusal that has stopped the worker
+  public boolean awaitDeclarations(Duration timeout) throws InterruptedException {
+    return declarations.await(timeout);
   }
 
   /// Returns the port of the [health probes][Builder#health(int)], if the worker has them.
@@ -196,6 +231,10 @@ public final class Worker implements AutoCloseable {
     return queueNames;
   }
 
+  PendingDeclarations declarations() {
+    return declarations;
+  }
+
   Handlers handlers() {
     return settings.handlers();
   }
@@ -209,6 +248,11 @@ public final class Worker implements AutoCloseable {
 
     /// By queue, the settings that its tasks have declared.
     final Map<String, QueueInfo> declared = new HashMap<>();
+
+    TaskRules rules = TaskRules.NONE;
+
+    /// What the worker has to declare before its first lease.
+    @Nullable Runnable declarations;
 
     private final QueratorClient client;
     private final List<String> queues;
@@ -228,7 +272,6 @@ public final class Worker implements AutoCloseable {
     private boolean failWithoutQueue;
     private boolean linkTraces;
     private boolean strict;
-    private TaskRules rules = TaskRules.NONE;
     private BooleanSupplier inTransaction = Handlers.NO_TRANSACTION;
     private boolean stackTraces = true;
     private boolean logLastFailures = true;
@@ -295,6 +338,10 @@ public final class Worker implements AutoCloseable {
     /// back for 30 seconds, so that a newer worker can run it.
     public <T extends Record> Builder handleTask(
         String queue, String kind, Class<T> type, Handler<T> handler) {
+      return routeTask(queue, kind, type, handler);
+    }
+
+    <T> Builder routeTask(String queue, String kind, Class<T> type, Handler<T> handler) {
       return route(
           new Route(own(queue), requireNonNull(kind, "kind")), Payloads.arguments(type), handler);
     }
@@ -305,12 +352,15 @@ public final class Worker implements AutoCloseable {
     /// @param type the arguments of the jobs that fail
     public <T extends Record> Builder handleFailures(
         String queue, String kind, Class<T> type, Failed.Handler<T> handler) {
+      return routeFailures(queue, kind, type, handler);
+    }
+
+    <T> Builder routeFailures(String queue, String kind, Class<T> type, Failed.Handler<T> handler) {
       requireNonNull(handler, "handler");
-      Json.Reader<T> arguments = Json.reader(type);
       return route(
           new Route(own(queue), requireNonNull(kind, "kind")),
           Item::payload,
-          item -> handler.handle(new Failed<>(item, arguments), item));
+          item -> handler.handle(new Failed<>(item, type), item));
     }
 
     private String own(String queue) {
@@ -509,6 +559,7 @@ public final class Worker implements AutoCloseable {
 
     /// Creates all threads of the worker, instead of platform threads. Virtual threads suit
     /// handlers that mostly wait. Handlers that compute on them can delay the extension of leases.
+    /// The worker keeps the JVM alive unless the factory creates platform threads that are daemons.
     public Builder threads(ThreadFactory value) {
       threads = requireNonNull(value, "threads");
       return this;
@@ -552,7 +603,8 @@ public final class Worker implements AutoCloseable {
               onSettled,
               onStopping),
           threads,
-          health);
+          health,
+          new PendingDeclarations(declarations));
     }
   }
 }
