@@ -10,7 +10,6 @@ import com.mongodb.client.MongoDatabase;
 import com.mongodb.client.model.Aggregates;
 import com.mongodb.client.model.Filters;
 import com.mongodb.client.model.Sorts;
-import com.mongodb.client.model.UpdateOneModel;
 import com.mongodb.client.model.UpdateOptions;
 import com.mongodb.client.model.Updates;
 import com.mongodb.connection.ServerDescription;
@@ -25,7 +24,6 @@ import io.querator.storage.outbox.PagePlan;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
 import java.util.Set;
 import java.util.function.Supplier;
 import org.bson.BsonDocument;
@@ -53,6 +51,7 @@ public final class MongoOutbox implements OutboxTable {
   private final OutboxName name;
   private final MongoCollection<BsonDocument> rows;
   private final MongoCollection<BsonDocument> states;
+  private final OutboxWrites writes;
 
   /// The rows for reads that must see all of a transaction or none of it, to keep its order.
   private final MongoCollection<BsonDocument> snapshots;
@@ -72,6 +71,7 @@ public final class MongoOutbox implements OutboxTable {
         client.getClusterDescription().getServerDescriptions().stream()
             .anyMatch(ServerDescription::isStandAlone);
     snapshots = isStandalone ? rows : rows.withReadConcern(ReadConcern.SNAPSHOT);
+    writes = new OutboxWrites(client, session, rows, !isStandalone);
   }
 
   /// @throws io.querator.storage.StorageException if it cannot connect, or the outbox collection or
@@ -167,15 +167,11 @@ public final class MongoOutbox implements OutboxTable {
   }
 
   private List<OutboxRow> load(List<String> ids, long bytesMax) {
-    Bson filter = Filters.and(hasId(ids), OutboxDocuments.isAtMost(bytesMax));
+    Bson filter = Filters.and(OutboxDocuments.hasId(ids), OutboxDocuments.isAtMost(bytesMax));
     return rows.aggregate(session, List.of(Aggregates.match(filter), OutboxDocuments.CONTENT))
         .batchSize(ROWS_MAX + 1)
         .map(OutboxDocuments::row)
         .into(new ArrayList<>());
-  }
-
-  private static Bson hasId(List<String> ids) {
-    return Filters.in("_id", ids.stream().map(OutboxDocuments::id).toList());
   }
 
   /// Starts a session that sees everything that the main session has seen. The driver allows only
@@ -194,13 +190,7 @@ public final class MongoOutbox implements OutboxTable {
     return MongoErrors.translated(
         "change collection '" + name + "'",
         () -> {
-          if (!step.deleted().isEmpty()) {
-            rows.deleteMany(session, hasId(step.deleted()));
-          }
-          if (!step.refused().isEmpty()) {
-            rows.bulkWrite(
-                session, step.refused().entrySet().stream().map(MongoOutbox::refusal).toList());
-          }
+          writes.apply(step);
           Bson unchanged = Filters.and(Filters.eq(STATE_ID), Filters.eq("number", step.expected()));
           Bson next =
               Updates.combine(
@@ -208,12 +198,6 @@ public final class MongoOutbox implements OutboxTable {
                   Updates.set("parts", step.next().encodeParts()));
           return states.updateOne(session, unchanged, next).getMatchedCount() == 1;
         });
-  }
-
-  private static UpdateOneModel<BsonDocument> refusal(Map.Entry<String, String> error) {
-    return new UpdateOneModel<>(
-        new BsonDocument("_id", new BsonDocument("$eq", OutboxDocuments.id(error.getKey()))),
-        Updates.set("error", error.getValue()));
   }
 
   @Override

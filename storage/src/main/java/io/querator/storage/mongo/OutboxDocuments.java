@@ -2,6 +2,7 @@ package io.querator.storage.mongo;
 
 import static java.util.Objects.requireNonNull;
 
+import com.mongodb.client.model.Filters;
 import io.querator.storage.outbox.OutboxRow;
 import io.querator.storage.outbox.OutboxTable;
 import io.querator.storage.outbox.PagePlan;
@@ -12,6 +13,7 @@ import org.bson.BsonDocument;
 import org.bson.BsonNull;
 import org.bson.BsonObjectId;
 import org.bson.BsonValue;
+import org.bson.conversions.Bson;
 import org.bson.json.JsonMode;
 import org.bson.json.JsonWriterSettings;
 import org.bson.types.ObjectId;
@@ -68,6 +70,10 @@ final class OutboxDocuments {
   /// A filter for the documents of at most this size.
   static BsonDocument isAtMost(long bytes) {
     return BsonDocument.parse("{$expr: {$lte: [{$bsonSize: '$$ROOT'}, %s]}}".formatted(bytes));
+  }
+
+  static Bson hasId(List<String> ids) {
+    return Filters.in("_id", ids.stream().map(OutboxDocuments::id).toList());
   }
 
   static PagePlan.Head head(BsonDocument projected) {

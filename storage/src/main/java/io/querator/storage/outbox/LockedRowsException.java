@@ -2,8 +2,9 @@ package io.querator.storage.outbox;
 
 import java.util.Set;
 
-/// A step has changed nothing, because other transactions have locked some of its rows. Unlike
-/// after other failures, the connection can still be used.
+/// A step has not changed the state, because other transactions have locked some of its rows. On
+/// MongoDB it may have changed other rows, and [#ids] includes unlocked rows of the same queues.
+/// Unlike after other failures, the connection can still be used.
 public final class LockedRowsException extends RuntimeException {
   private static final long serialVersionUID = 1L;
 

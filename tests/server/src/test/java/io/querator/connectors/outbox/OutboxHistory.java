@@ -197,7 +197,8 @@ final class OutboxHistory {
       if (deletesFirst) {
         mayStallOrCrash();
         table.changeRows(step);
-      } else if (!step.deleted().isEmpty() && oneIn(8)) {
+      }
+      if (!step.deleted().isEmpty() && oneIn(8)) {
         throw new LockedRowsException(Set.of(step.deleted().getFirst()));
       }
       return withFaults(() -> table.step(step));

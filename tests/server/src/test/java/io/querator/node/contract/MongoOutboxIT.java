@@ -8,9 +8,12 @@ import com.mongodb.MongoWriteException;
 import com.mongodb.client.model.Filters;
 import io.querator.node.contract.TestOutbox.Row;
 import io.querator.storage.database.Database;
+import io.querator.storage.outbox.LockedRowsException;
 import io.querator.storage.outbox.OutboxName;
+import io.querator.storage.outbox.OutboxRow;
 import io.querator.storage.outbox.OutboxTable;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.stream.Stream;
 import org.bson.Document;
@@ -19,6 +22,8 @@ import org.bson.codecs.DocumentCodec;
 import org.bson.types.ObjectId;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /// An outbox in the MongoDB database that is also the node's storage.
 final class MongoOutboxIT extends OutboxContract {
@@ -97,6 +102,64 @@ final class MongoOutboxIT extends OutboxContract {
                   .map(one -> one.get("docsExamined", Number.class).intValue()))
           .isNotEmpty()
           .allMatch(examined -> examined < 2_500);
+    }
+  }
+
+  @Test
+  @Tag("long")
+  void holdsBackOnlyTheQueueOfALockedDocument() {
+    String name = freshName();
+    TestQueue other = queue();
+    // The documents wait for their queue, so that one can be locked before it is sent.
+    application().commit(Row.of(name, "before"), Row.of(name, "locked"));
+    TestQueue queue;
+    try (var _ = ((MongoTestOutbox) application()).lock("locked")) {
+      queue = server().queue(info -> info, name);
+      await().until(() -> queue.total() == 2);
+
+      application().commit(Row.of(name, "behind"), Row.of(other.name(), "other"));
+
+      assertThat(takePayloads(other, 1)).containsExactly("other");
+      awaitScan().until(() -> status(server().api(), "default").toString().contains("locked"));
+      assertThat(queue.total()).isEqualTo(2);
+      assertThat(status(server().api(), "default").getError()).isEmpty();
+    }
+
+    assertThat(takePayloads(queue, 3)).containsExactly("before", "locked", "behind");
+    await().until(() -> application().errors(name).isEmpty());
+    assertThat(queue.total()).isZero();
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {true, false})
+  void namesTheLockedDocumentOfAStep(boolean deletes) {
+    try (MongoTestOutbox own = new MongoTestOutbox()) {
+      own.create(OutboxName.DEFAULT);
+      own.commit(Row.of("a", "locked"), Row.of("b", "free"));
+      try (OutboxTable table =
+              Database.outbox(own.forNodes(), OutboxName.parse(OutboxName.DEFAULT));
+          var _ = own.lock("locked")) {
+        List<String> ids =
+            await()
+                .until(() -> SqlOutboxContract.read(table).rows(), rows -> rows.size() == 2)
+                .stream()
+                .map(OutboxRow::id)
+                .toList();
+        List<String> deleted = deletes ? ids : List.of();
+        Map<String, String> refused = deletes ? Map.of() : Map.of(ids.getFirst(), "invalid");
+
+        // A busy server may also abort the trial transaction of the free document.
+        await()
+            .pollInSameThread()
+            .untilAsserted(() ->
+                assertThatThrownBy(() -> SqlOutboxContract.step(table, deleted, refused))
+                    .isInstanceOfSatisfying(
+                        LockedRowsException.class,
+                        locked -> assertThat(locked.ids()).containsExactly(ids.getFirst())));
+
+        assertThat(table.state().number()).isZero();
+        assertThat(own.errors("a")).containsExactly("");
+      }
     }
   }
 

@@ -70,6 +70,19 @@ final class MongoTestOutbox implements TestOutbox {
     return new MongoTransaction(database.getCollection(table));
   }
 
+  /// Changes the documents with this payload in a transaction, which closing the session aborts.
+  ClientSession lock(String payload) {
+    ClientSession session = client.startSession();
+    MongoTransaction.repeatIfAborted(() -> {
+      if (session.hasActiveTransaction()) {
+        session.abortTransaction();
+      }
+      session.startTransaction();
+      rows().updateMany(session, Filters.eq("payload", payload), Updates.set("kind", "edited"));
+    });
+    return session;
+  }
+
   /// A busy server aborts transactions, which an application must then repeat.
   private final class MongoTransaction implements Transaction {
     private final ClientSession session = client.startSession();
