@@ -10,6 +10,7 @@ import sys
 from contextlib import contextmanager, suppress
 from pathlib import Path
 
+import httpx
 import pytest
 from support import error_of, expire_leases, probes, stored, until
 
@@ -18,6 +19,7 @@ from querator.__main__ import load_worker
 
 pytestmark = pytest.mark.skipif(sys.platform != "linux", reason="the tests read /proc")
 
+GUIDE = Path(__file__).parents[3] / "docs/guides/production.md"
 JOBS = int(os.environ.get("QUERATOR_TEST_JOBS", "500"))
 CAUSES = {
     "hang": ("the handler ran for more than 1 s", "in hang"),
@@ -40,9 +42,9 @@ class Application:
         return self.tasks.job(self.tasks.client.produce(self.tasks.queue, arguments, kind=kind).id)
 
     @contextmanager
-    def worker(self, flags, target="tasks"):
+    def worker(self, flags, target="troubled:tasks"):
         """Stops the worker afterwards, and checks that it has left no process behind."""
-        command = [sys.executable, "-m", "querator", f"troubled:{target}", *flags.split()]
+        command = [sys.executable, "-m", "querator", target, *flags.split()]
         with (self.folder / "log").open("a") as log:
             process = subprocess.Popen(
                 command, cwd=self.folder, env=os.environ | self.environment, stderr=log
@@ -78,6 +80,11 @@ class Application:
 
     def log(self):
         return (self.folder / "log").read_text()
+
+
+def free_port():
+    with socket.create_server(("127.0.0.1", 0)) as free:
+        return free.getsockname()[1]
 
 
 @pytest.fixture
@@ -127,6 +134,7 @@ def test_a_job_is_retried_only_after_its_processes_have_ended(app, make_tasks, c
         assert app.enqueue("survivors", cooperates=cooperates).result(60) == []
     assert len(app.records("grandchildren")) == 3
     assert ("its process is killed" in app.log()) != cooperates
+    assert ("is replaced: reason='its job was cancelled'" in app.log()) == cooperates
 
 
 @pytest.mark.long
@@ -189,8 +197,7 @@ def test_a_job_reports_progress_and_finishes_although_every_process_gets_sigterm
 
 @pytest.mark.long
 def test_a_child_that_cannot_start_is_reported_and_uses_no_attempt(app):
-    with socket.create_server(("127.0.0.1", 0)) as free:
-        port = free.getsockname()[1]
+    port = free_port()
     (app.folder / "broken").touch()
     job = app.enqueue("healthy")
     with app.worker(f"--processes 1 --health 127.0.0.1:{port}"):
@@ -210,6 +217,7 @@ def test_a_child_is_reused_up_to_its_limit_and_inherits_no_connection(app):
         assert worker.pid != first == second != third
         assert not sockets_of(third) & sockets_of(worker.pid)
     assert app.records("ran") == [0, 0, 4_000_000]
+    assert app.log().count("is replaced: reason='it has reached --max-jobs-per-process'") == 1
 
 
 def sockets_of(pid):
@@ -226,13 +234,14 @@ def test_a_job_is_not_blamed_for_a_child_that_died_before_it_began(app):
         until(lambda: app.tasks.client.queue_stats(app.tasks.queue).leased)
         os.kill(child, signal.SIGKILL)
         assert job.result(60) != child
+    assert "an idle child process has ended: error='the process was killed by SIGKILL" in app.log()
 
 
 @pytest.mark.long
 def test_workflows_logging_middleware_and_sentry_work_in_a_child(app, make_tasks):
     make_tasks(max_attempts=2)
     job = app.enqueue("workflow")
-    with app.worker("--processes 1", "monitored"):
+    with app.worker("--processes 1", "troubled:monitored"):
         job.signal("approval", True)
         assert job.result(60) == [3, True]
         assert "in fail" in error_of(app.enqueue("fail"))
@@ -245,10 +254,86 @@ def test_workflows_logging_middleware_and_sentry_work_in_a_child(app, make_tasks
 
 @pytest.mark.long
 def test_the_command_of_the_production_guide(app):
-    guide = (Path(__file__).parents[3] / "docs/guides/production.md").read_text()
-    [flags] = re.findall(r"^python -m querator shop:tasks (.*)", guide, re.MULTILINE)
+    [flags] = re.findall(r"^python -m querator shop:tasks (.*)", GUIDE.read_text(), re.MULTILINE)
     with app.worker(flags.replace("8080", "127.0.0.1:0")):
         app.enqueue("healthy").result(60)
+
+
+@pytest.mark.parametrize("cause", ["cancel", pytest.param("killed worker", marks=pytest.mark.long)])
+def test_a_killed_job_leaves_no_shared_memory_or_semaphore(app, cause):
+    job = app.enqueue("share_memory")
+    with app.worker("--processes 1 --cancel-grace 0") as worker:
+        until(lambda: app.records("shared"))
+        files = [Path("/dev/shm", name) for name in app.records("shared")[0]]
+        assert all(each.exists() for each in files)
+        if cause == "cancel":
+            job.cancel()
+            until(lambda: "its process is killed" in app.log())
+        else:
+            worker.kill()
+            worker.wait()
+            until(lambda: not app.processes())
+    assert [each for each in files if each.exists()] == []
+
+
+def test_children_start_and_report_crashes_without_a_writable_temporary_directory(app):
+    source = "import tempfile\nfrom troubled import tasks\ntempfile.tempdir = '/proc'"
+    (app.folder / "read_only.py").write_text(source)
+    with app.worker("--processes 1", "read_only:tasks"):
+        assert "in segfault" in error_of(app.enqueue("segfault"))
+
+
+@pytest.mark.long
+@pytest.mark.parametrize(("trouble", "logged"), [("broken", "ImportError"), ("hanging", "--start-timeout")])
+def test_the_liveness_probe_fails_while_no_child_starts_despite_retries(app, trouble, logged):
+    port, job = free_port(), app.enqueue("healthy")
+    (app.folder / trouble).touch()
+    with app.worker(f"--processes 1 --start-timeout 10 --health 127.0.0.1:{port}"):
+        until(lambda: app.log().count("cannot start; trying again") > 1)
+        until(lambda: probes(port) == ("503 cannot-start", "503 cannot-start"))
+        assert logged in app.log()
+        (app.folder / trouble).unlink()
+        job.result(60)
+        assert probes(port) == ("200 ok", "200 ok")
+
+
+@pytest.mark.long
+def test_a_child_that_exits_too_slowly_is_logged_with_its_stack(app):
+    with app.worker("--processes 1"):
+        app.enqueue("flush_slowly").result(60)
+    assert re.search(r"is killed: reason='it did not exit within 5 s'\n.*\n.* in hold_the_gil", app.log())
+
+
+@pytest.mark.long
+def test_the_program_of_a_job_finishes_if_only_the_worker_gets_sigterm(app):
+    """This is what systemd does with `KillMode=mixed`."""
+    port, job = free_port(), app.enqueue("run_program")
+    with app.worker(f"--processes 1 --grace 600 --health 127.0.0.1:{port}") as worker:
+        until(lambda: app.records("grandchildren"))
+        worker.terminate()
+        until(lambda: probes(port)[1] == "503 stopping")
+        (app.folder / "proceed").touch()
+        assert worker.wait(60) == 0
+    job.result(0)
+
+
+@pytest.mark.long
+def test_the_prometheus_recipe_adds_up_the_metrics_of_all_children(app):
+    port, module = free_port(), app.folder / "worker.py"
+    [recipe] = re.findall(r"```python\n(# worker.py.*?)```", GUIDE.read_text(), re.DOTALL)
+    recipe = recipe.replace("9100", f"{port}, '127.0.0.1'").replace("from shop", "from troubled")
+    recipe += "import prometheus_client\nmails = prometheus_client.Counter('mails', '')\n"
+    recipe += "tasks.task(name='mail')(lambda: mails.inc())"
+    app.environment["PROMETHEUS_MULTIPROC_DIR"] = str(app.folder)
+    module.write_text(recipe)
+    with app.worker("--processes 1 --max-jobs-per-process 1", "worker:tasks"):
+        for _ in range(2):
+            app.enqueue("mail").result(60)
+        assert "mails_total 2.0" in httpx.get(f"http://127.0.0.1:{port}/metrics", timeout=60).text
+
+    module.write_text(recipe.replace("not in_child_process()", "True"))
+    with app.worker("--processes 1", "worker:tasks"):
+        until(lambda: "open ports only `if not querator.in_child_process()`" in app.log())
 
 
 def unused_tasks():
@@ -266,6 +351,8 @@ def unused_tasks():
         ("--processes 2 --max-jobs-per-process 0", "at least 1"),
         ("--processes 2 --max-memory-per-process 500000", "such as 500MB"),
         ("--processes 2 --max-memory-per-process much", "such as 500MB"),
+        ("--start-timeout 5", "needs --processes"),
+        ("--processes 2 --start-timeout 0", "more than 0 seconds"),
         ("--cancel-grace nan", "must be seconds"),
     ],
 )

@@ -1,18 +1,21 @@
 """The application of `test_child_processes.py`. Its jobs record what they do in the current directory."""
 
 import asyncio
+import atexit
 import ctypes
 import json
 import logging
+import multiprocessing
 import os
 import resource
 import signal
 import subprocess
 import time
 from contextlib import contextmanager
+from multiprocessing.shared_memory import SharedMemory
 from pathlib import Path
 
-from querator import Done, NewItem, Tasks, current_item
+from querator import Done, NewItem, Tasks, current_item, in_child_process
 from querator._run import Run
 
 tasks = Tasks(os.environ["QUEUE"])
@@ -63,6 +66,29 @@ def hang_without_limit() -> None:
     signal.signal(signal.SIGUSR2, signal.SIG_IGN)
     start_grandchildren()
     hold_the_gil()
+
+
+@tasks.task
+def share_memory() -> None:
+    """The pool's process keeps the resource tracker's pipe open."""
+    memory, context = SharedMemory(create=True, size=1000), multiprocessing.get_context("spawn")
+    lock = context.Lock()
+    with context.Pool(1) as pool:
+        pool.apply(os.getpid)
+        record("shared", [memory.name, f"sem.{lock._semlock.name[1:]}"])
+        pool.apply(time.sleep, [600])
+
+
+@tasks.task
+def flush_slowly() -> None:
+    atexit.register(hold_the_gil)
+
+
+@tasks.task
+def run_program() -> None:
+    subprocess.run(
+        "echo $$ >>grandchildren; until [ -e proceed ]; do sleep 0.1; done", shell=True, check=True
+    )
 
 
 @tasks.task
@@ -161,4 +187,6 @@ Run.seconds = seconds_once_ready
 resource.setrlimit(resource.RLIMIT_CORE, (0, 0))
 if Path("broken").exists() and Path("imported").exists():
     raise ImportError("the deploy is incomplete")
+if Path("hanging").exists() and in_child_process():
+    hold_the_gil()
 record("imported", os.getpid())

@@ -13,6 +13,7 @@ from ._jobs import CancelState, JobInfo, JobPhase, JobStatus, OpenPart, Signal, 
 from ._outbox import OutboxRow, outbox_row
 from ._outputs import Again, Done, Split
 from ._parts import Part, Parts
+from ._processes import in_child_process
 from ._push import Push, tenant_secret
 from ._queues import QueueStats
 from ._redrives import Redrive, RedriveCount, RedrivePreview
@@ -79,6 +80,7 @@ __all__ = [
     "Verdict",
     "Worker",
     "current_item",
+    "in_child_process",
     "new_alias",
     "outbox_row",
     "tenant_secret",

@@ -7,7 +7,7 @@ from collections.abc import Mapping
 from dataclasses import replace
 from typing import Any
 
-from ._durations import seconds
+from ._durations import positive_seconds, seconds
 from ._gathering import ITEMS_MAX
 from ._health import health_address
 from ._plan import Plan, ProcessPlan
@@ -16,6 +16,7 @@ from ._worker import Worker
 _UNITS = {"b": 1, "kb": 10**3, "mb": 10**6, "gb": 10**9, "kib": 2**10, "mib": 2**20, "gib": 2**30}
 _MEMORY_BYTES_MIN = 10**7
 _PREFETCH_PER_PROCESS = 64
+_START_SECONDS = 600
 
 
 def add_flags(parser: argparse.ArgumentParser) -> None:
@@ -34,6 +35,12 @@ def add_flags(parser: argparse.ArgumentParser) -> None:
         metavar="SECONDS",
         help="how long a cancelled task has to end before its process is killed (default: 5)",
     )
+    add(
+        "--start-timeout",
+        type=float,
+        metavar="SECONDS",
+        help=f"replace a process that takes longer to import the application (default: {_START_SECONDS})",
+    )
     add("--health", metavar="[HOST:]PORT", help="serve /health/live and /health/ready")
 
 
@@ -45,12 +52,17 @@ def apply_flags(worker: Worker, flags: Mapping[str, Any], loader: str, *argument
     if flags["cancel_grace"] is not None:
         plan = replace(plan, cancel_grace=seconds("--cancel-grace", flags["cancel_grace"]))
     count, jobs, memory = flags["processes"], flags["max_jobs_per_process"], flags["max_memory_per_process"]
+    timeout = flags.get("start_timeout")
     if count is not None:
         _require_valid(count, jobs, flags["concurrency"])
-        processes = ProcessPlan(loader, arguments, jobs, None if memory is None else _bytes(str(memory)))
+        memory_bytes = None if memory is None else _bytes(str(memory))
+        start_seconds = _START_SECONDS if timeout is None else positive_seconds("--start-timeout", timeout)
+        processes = ProcessPlan(loader, arguments, jobs, memory_bytes, start_seconds)
         plan = replace(plan, concurrency=count, processes=processes)
     elif jobs is not None or memory is not None:
         raise ValueError("--max-jobs-per-process and --max-memory-per-process need --processes")
+    elif timeout is not None:
+        raise ValueError("--start-timeout needs --processes")
     worker._plan = _with_prefetch(plan, flags["prefetch"])
 
 

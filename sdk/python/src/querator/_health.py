@@ -55,7 +55,7 @@ def _response(request: bytes, problem: str) -> bytes:
     match = re.match(rb"(?:GET|HEAD) /health/(live|ready)[ ?]", request)
     if not match:
         status, body = HTTPStatus.NOT_FOUND, "use GET /health/live or GET /health/ready\n"
-    elif problem == "stuck" or (problem and match[1] == b"ready"):
+    elif problem in ("stuck", "cannot-start") or (problem and match[1] == b"ready"):
         status, body = HTTPStatus.SERVICE_UNAVAILABLE, f"{problem}\n"
     else:
         status, body = HTTPStatus.OK, "ok\n"

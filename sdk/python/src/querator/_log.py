@@ -11,6 +11,10 @@ if TYPE_CHECKING:
 _logger = logging.getLogger("querator")
 
 
+def log_info(message: str, **values: object) -> None:
+    _log(logging.INFO, message, None, values)
+
+
 def warn(message: str, cause: BaseException | None = None, **values: object) -> None:
     """The values are in the text, and in the record's attribute `querator` for structured logs."""
     _log(logging.WARNING, message, cause, values)

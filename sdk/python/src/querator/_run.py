@@ -51,7 +51,7 @@ class Runner(Protocol):
 
     @property
     def obstacle(self) -> str:
-        """`blocked` or `starting` while no handler can start. Otherwise it is empty."""
+        """`blocked`, `starting` or `cannot-start` while no handler can start. Otherwise it is empty."""
 
     @property
     def missing(self) -> int:

@@ -275,11 +275,13 @@ def test_a_crash_in_a_child_process_fails_only_that_attempt(here, client, queue)
     client.put_queue(queue, keep=3600, lease_timeout=600, retry_delay=0.001)
     crash = here(tasks.misbehave).enqueue("crash")
     query = here(tasks.describe).enqueue(Order.objects.create(product="tea").pk)
-    with running(sys.executable, "-m", "django", "querator_worker", queue, "--processes", "1") as process:
+    flags = ["--processes", "1", "--max-jobs-per-process", "2"]
+    with running(sys.executable, "-m", "django", "querator_worker", queue, *flags) as process:
         assert (finished(crash).return_value, finished(query).return_value[:2]) == (2, ["tea", 1])
         process.terminate()
         output = output_of(process)
     assert "the job's process was killed by SIGKILL" in output
+    assert "it has reached --max-jobs-per-process" in output
     assert "path=webshop.tasks.describe state=SUCCESSFUL" in output
 
 

@@ -10,7 +10,7 @@ from typing import Any
 
 from .._handlers import Result
 from .._items import Cancelled
-from .._log import about, log_error, warn_of
+from .._log import about, log_error, log_info, warn, warn_of
 from .._plan import Plan
 from .._queue_limits import QueueLimits
 from .._run import Run
@@ -37,18 +37,26 @@ class Child:
         self._process = Process(lambda name, *arguments: getattr(self, f"on_{name}")(*arguments))
         self._job_number = 0
         self._start_error = ""
-        self._is_cancelled = self._is_killed = False
+        self._is_cancelled = False
         self._late_result: Result | None = None
+        self._kill_reason = ""
+        self._deadline: asyncio.TimerHandle | None = None
 
     async def live(self) -> Exit:
         """Starts the process, and returns when nothing is left of it."""
+        seconds = self._plan.start_seconds
+        self._kill_after(seconds, f"it did not import the application within --start-timeout ({seconds:g} s)")
         try:
             ended = await self._process.run(self._plan)
         except OSError as error:
             ended = Exit(f"failed with {error!r}", "", self._job_number)
+        self._clear_deadline()
+        self._log_end(ended)
         if run := self.run:
             self.run = None
             self._end_without_process(run, ended)
+        if self._kill_reason:
+            ended = ended._replace(how=f"was killed because {self._kill_reason}", stack="")
         return ended._replace(stack=self._start_error or ended.stack)
 
     def start(self, run: Run) -> None:
@@ -63,25 +71,30 @@ class Child:
             self._is_cancelled = True
             self._process.send_to_job("cancel", self.run.item.cancelled, self.run.item.cancel_message)
 
-    def kill(self) -> None:
-        self._is_killed = self.is_leaving = True
+    def kill(self, reason: str) -> None:
+        self.is_leaving = True
+        self._kill_reason = self._kill_reason or reason
         self._process.kill()
 
     def retire(self) -> None:
         if not self.has_started:
-            self.kill()
+            self.kill("the worker stopped before the process was ready")
         elif not self.is_leaving:
             self.is_leaving = True
             self._process.send("exit")
-            asyncio.get_running_loop().call_later(EXIT_SECONDS, self.kill)
+            self._await_exit()
 
     def on_ready(self) -> None:
+        if self._kill_reason:
+            self._process.kill()  # The first kill may have come before the process existed.
+            return
+        self._clear_deadline()
         self.has_started = True
         self._on_idle(self)
 
     def on_failed(self, stack: str) -> None:
         self._start_error = stack.rstrip()
-        asyncio.get_running_loop().call_later(EXIT_SECONDS, self.kill)
+        self._await_exit()
 
     def on_progress(self, number: int, text: str) -> None:
         if self.run and number == self._job_number:
@@ -98,6 +111,7 @@ class Child:
         if self._is_cancelled:
             # An interrupted handler often leaves subprocesses behind. They must end before a retry.
             self._late_result = read_result(fields)
+            log_info("a child process is replaced", reason="its job was cancelled", **about(self.run.item))
             self.retire()
             return
         run, self.run = self.run, None
@@ -105,10 +119,22 @@ class Child:
             warn_of(run.item, "a process is replaced because it uses too much memory", bytes=resident_bytes)
             self.retire()
         elif self._job_number == self._plan.jobs_max:
+            log_info("a child process is replaced", reason="it has reached --max-jobs-per-process")
             self.retire()
         else:
             self._on_idle(self)
         run.end(read_result(fields))
+
+    def _await_exit(self) -> None:
+        self._kill_after(EXIT_SECONDS, f"it did not exit within {EXIT_SECONDS:g} s")
+
+    def _kill_after(self, seconds: float, reason: str) -> None:
+        self._clear_deadline()
+        self._deadline = asyncio.get_running_loop().call_later(seconds, self.kill, reason)
+
+    def _clear_deadline(self) -> None:
+        if self._deadline:
+            self._deadline.cancel()
 
     def _call(self, number: int, kind: str, *arguments: Any) -> "Future[Any] | asyncio.Future[Any]":
         if not self.run or number != self._job_number:  # The caller is a thread of an earlier job.
@@ -127,6 +153,20 @@ class Child:
         else:
             self._process.send_to_job("answer", call_id, call.result(), None)
 
+    def _log_end(self, ended: Exit) -> None:
+        """A planned exit has been logged when it was ordered, and the pool logs a failed start."""
+        if self.run and not self._late_result and ended.last_job == self._job_number:
+            item = self.run.item
+            if self._kill_reason:
+                message = "a handler is stuck; its process is killed"
+                log_error(message, None, ended.stack, **about(item), reason=item.cancelled)
+            else:
+                warn_of(item, "handler failed", error=f"the job's process {ended.how}", stack=ended.stack)
+        elif self._kill_reason:
+            warn("a child process is killed", reason=self._kill_reason, stack=ended.stack)
+        elif self.has_started and not self.is_leaving:
+            warn("an idle child process has ended", error=f"the process {ended.how}")
+
     def _end_without_process(self, run: Run, ended: Exit) -> None:
         if self._late_result:
             run.end(self._late_result)
@@ -134,10 +174,5 @@ class Child:
             run.withdraw()
         else:
             error, run.last_stack = f"the job's process {ended.how}", ended.stack
-            if self._is_killed:
-                message = "a handler is stuck; its process is killed"
-                log_error(message, None, ended.stack, **about(run.item), reason=run.item.cancelled)
-            else:
-                warn_of(run.item, "handler failed", error=error, stack=ended.stack)
             stack = ended.stack if self._stack_traces else ""
             run.end(Result(Verdict("retry", error=f"{error}\n{stack}".strip())))

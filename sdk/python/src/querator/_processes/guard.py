@@ -17,6 +17,7 @@ import time
 from collections.abc import Iterator
 from contextlib import suppress
 
+TRACKER_SECONDS = 4
 _PR_SET_CHILD_SUBREAPER = 36
 _STACK_SECONDS = 0.5
 
@@ -33,8 +34,11 @@ def main(worker: int, command: list[str]) -> None:
     threading.Thread(target=_await_order, args=(worker, child), daemon=True).start()
     while (ended := os.wait())[0] != child:
         pass
-    kill(-child)
-    _kill_orphans()
+    if sys.platform == "linux" and os.path.exists("/proc/self"):
+        kill(-child, signal.SIGSTOP)  # SIGKILL would also end the resource trackers.
+    else:
+        kill(-child)
+    _kill_orphans(child)
     _report(worker, os.waitstatus_to_exitcode(ended[1]))
 
 
@@ -51,14 +55,29 @@ def _await_order(worker: int, child: int) -> None:
     kill(child)
 
 
-def _kill_orphans() -> None:
-    """Each round kills one generation, whose children then become ours."""
+def _kill_orphans(group: int) -> None:
+    """Each round kills one generation, whose children then become ours.
+
+    A resource tracker is spared for a while. When all other processes have ended, it removes their shared
+    memory and semaphores, and exits.
+    """
+    deadline = time.monotonic() + TRACKER_SECONDS
     with suppress(ChildProcessError):
         while True:
             if not os.waitpid(-1, os.WNOHANG)[0]:
+                if is_late := time.monotonic() >= deadline:
+                    kill(-group)
                 for pid in _children():
-                    kill(pid)
+                    is_spared = not is_late and _is_resource_tracker(pid)
+                    kill(pid, signal.SIGCONT if is_spared else signal.SIGKILL)
                 time.sleep(0.01)
+
+
+def _is_resource_tracker(pid: int) -> bool:
+    """Recognizes the trackers of `multiprocessing` and of joblib."""
+    with suppress(OSError), open(f"/proc/{pid}/cmdline", "rb") as command:
+        return b".resource_tracker import main;" in command.read()
+    return False
 
 
 def _children() -> Iterator[int]:

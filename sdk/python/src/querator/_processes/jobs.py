@@ -1,6 +1,7 @@
 """The program of a child process. It runs the jobs that its worker sends, one at a time."""
 
 import binascii
+import errno
 import faulthandler
 import itertools
 import json
@@ -11,6 +12,7 @@ import signal
 import socket
 import sys
 import threading
+import time
 import traceback
 from collections.abc import Callable
 from concurrent.futures import Future
@@ -32,6 +34,7 @@ from .._worker import Worker
 from .messages import JOB_NUMBER, encode, read_error, write_result
 
 _PROGRESS_SECONDS = 0.25
+_PORT_ADVICE = "Each child imports the application; open ports only `if not querator.in_child_process()`."
 
 
 def main(setup: Json) -> None:
@@ -47,8 +50,9 @@ def main(setup: Json) -> None:
     plan = ProcessPlan(**setup["plan"])
     try:
         worker = pkgutil.resolve_name(plan.loader)(*plan.arguments)
-    except Exception:
-        channel.sendall(encode("failed", traceback.format_exc()))
+    except Exception as error:
+        advice = _PORT_ADVICE if isinstance(error, OSError) and error.errno == errno.EADDRINUSE else ""
+        channel.sendall(encode("failed", traceback.format_exc() + advice))
         sys.exit(1)
     # systemd sends SIGTERM to every process of a service, but the job must get its grace period.
     with stopped_by_signals(lambda _: None, exclusive=True):
@@ -116,7 +120,9 @@ class Jobs:
         with open(source.fileno(), "rb", closefd=False) as lines, suppress(ConnectionError):
             while self._dispatch(lines.readline()):
                 pass
-        os.killpg(0, signal.SIGKILL)  # The guard may have been killed together with the worker.
+        while os.getppid() == os.getsid(0):  # The guard leads the session, and cleans up more thoroughly.
+            time.sleep(0.01)
+        os.killpg(0, signal.SIGKILL)  # The guard was killed together with the worker.
 
     def _dispatch(self, line: bytes) -> bool:
         if not line.endswith(b"\n"):

@@ -7,14 +7,16 @@ from typing import Any
 
 from .._connection import backoff
 from .._items import CancelReason
-from .._log import log_error, warn
+from .._log import log_error
 from .._plan import Plan
 from .._queue_limits import QueueLimits
 from .._run import START_SECONDS_MAX, Run
 from .child import EXIT_SECONDS, Child
+from .guard import TRACKER_SECONDS
 
 _SLOW_START_SECONDS = 60
-_KILL_SECONDS = 2
+_RETRY_SECONDS = 60
+_KILL_SECONDS = 2 + TRACKER_SECONDS
 
 
 class ProcessPool:
@@ -27,7 +29,9 @@ class ProcessPool:
         spawn: Callable[[Coroutine[Any, Any, None]], "asyncio.Task[None]"],
         on_ready: Callable[[], None],
     ) -> None:
+        assert plan.processes
         self._plan = plan
+        self._retry_seconds = min(_RETRY_SECONDS, plan.processes.start_seconds)
         self._limits = limits
         self._spawn = spawn
         self._on_ready = on_ready
@@ -37,10 +41,14 @@ class ProcessPool:
         self._idle: list[Child] = []
         self._pending: dict[Run, float] = {}
         """The runs that wait for a child, oldest first, with their deadlines."""
-        self._can_start = self._stopping = False
+        self._can_start = self._keeps_failing = self._stopping = False
+        self._failing_since: float | None = None
+        """When a start first failed while no child was running."""
 
     @property
     def obstacle(self) -> str:
+        if self._keeps_failing:
+            return "cannot-start"
         return "" if self._ready or self._can_start else "starting"
 
     @property
@@ -71,7 +79,7 @@ class ProcessPool:
 
     def abort(self, run: Run) -> None:
         if child := self._child_of(run):
-            child.kill()
+            child.kill("it did not end within --cancel-grace after its job was cancelled")
 
     async def stop(self) -> None:
         self._stopping = True
@@ -90,7 +98,7 @@ class ProcessPool:
     def _use(self, child: Child) -> None:
         if child not in self._ready:
             self._ready.add(child)
-            self._can_start = True
+            self._can_start, self._keeps_failing, self._failing_since = True, False, None
             self._on_ready()
         if run := next(iter(self._pending), None):
             del self._pending[run]
@@ -110,14 +118,18 @@ class ProcessPool:
             self._ready.discard(child)
             if child in self._idle:
                 self._idle.remove(child)
-                if not self._stopping:
-                    warn("an idle child process has ended", error=f"the process {ended.how}")
             failures = 0 if child.has_started else failures + 1
             if failures and not self._stopping:
-                self._can_start = False
+                self._note_failed_start()
                 message = "a child process cannot start; trying again"
                 log_error(message, None, ended.stack, error=f"the process {ended.how}")
                 await asyncio.sleep(backoff(failures))
+
+    def _note_failed_start(self) -> None:
+        self._can_start = False
+        if not self._ready:
+            self._failing_since = self._failing_since or time.monotonic()
+            self._keeps_failing = time.monotonic() - self._failing_since >= self._retry_seconds
 
     def _check_start(self, child: Child) -> None:
         """It does not kill the child, because loading a large model can take this long."""

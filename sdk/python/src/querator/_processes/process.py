@@ -11,12 +11,12 @@ import tempfile
 from collections.abc import Callable
 from contextlib import ExitStack, suppress
 from dataclasses import asdict
-from typing import NamedTuple
+from typing import IO, NamedTuple
 
 from .._error_text import SDK_FOLDER
 from .._plan import ProcessPlan
 from .._threads import in_thread
-from . import guard
+from . import CHILD_VARIABLE, guard
 from .messages import JOB_NUMBER, encode
 
 _LAST_MESSAGES_SECONDS = 1
@@ -50,7 +50,7 @@ class Process(asyncio.BufferedProtocol):
     async def run(self, plan: ProcessPlan) -> Exit:
         """Returns when the child and all its descendants have ended."""
         with ExitStack() as stack:
-            crash_file = stack.enter_context(tempfile.TemporaryFile(buffering=0))
+            crash_file = stack.enter_context(_crash_file())
             crash_file.write(JOB_NUMBER.pack(0))
             channel, child_end = map(stack.enter_context, socket.socketpair())
             control, control_end = map(stack.enter_context, socket.socketpair())
@@ -113,6 +113,14 @@ class Process(asyncio.BufferedProtocol):
         return guard_code
 
 
+def _crash_file() -> IO[bytes]:
+    """Prefers a file in memory, because a container may have no writable directory."""
+    if hasattr(os, "memfd_create"):
+        with suppress(OSError):  # A sandbox can forbid this call.
+            return open(os.memfd_create("querator-crash"), "r+b", buffering=0)
+    return tempfile.TemporaryFile(buffering=0)
+
+
 def _start(plan: ProcessPlan, link: int, descriptors: list[int]) -> "subprocess.Popen[bytes]":
     """Starts a new interpreter instead of forking, so that the child inherits no connections or locks."""
     setup = {
@@ -126,6 +134,7 @@ def _start(plan: ProcessPlan, link: int, descriptors: list[int]) -> "subprocess.
     child = [sys.executable, *flags, "-c", _PROGRAM, json.dumps(setup)]
     return subprocess.Popen(
         [sys.executable, "-S", guard.__file__, str(link), *child],
+        env={CHILD_VARIABLE: "1", **os.environ},
         stdin=subprocess.DEVNULL,
         pass_fds=(link, *descriptors),
         start_new_session=True,

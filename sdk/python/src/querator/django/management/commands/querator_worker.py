@@ -52,6 +52,8 @@ def _set_up_logging(options: dict[str, Any]) -> None:
     if settings.DEBUG:  # Django then prints its own messages.
         console.addFilter(lambda record: record.name.partition(".")[0] != "django")
     logging.basicConfig(format="%(asctime)s %(levelname)s %(name)s: %(message)s", handlers=[console])
+    if console in logging.root.handlers and not (logger := logging.getLogger("querator")).level:
+        logger.setLevel(logging.INFO)
 
 
 def _worker(options: dict[str, Any]) -> Worker:
