@@ -13,6 +13,7 @@ export type { WorkerOptions } from "./worker-options.js";
 export type { Strictness, StepRules } from "./strictness.js";
 export type { Logger } from "./log.js";
 export type { HandlerModule } from "./processes/handler-module.js";
+export { inChildProcess } from "./processes/tree.js";
 export { type Attribute } from "./attributes.js";
 export {
   type Item,

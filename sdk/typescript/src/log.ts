@@ -3,7 +3,7 @@ import { attempt, describe, isError, nestedIn } from "./verdicts.js";
 
 const NESTED_MAX = 10;
 
-export type Level = "warn" | "error";
+export type Level = "info" | "warn" | "error";
 export type Log = (level: Level, message: string, values: Record<string, unknown>) => void;
 
 /** Gets a worker's records. `values` has `queue`, `id`, `attempt`, `kind` and `error` where they apply. */
@@ -14,6 +14,8 @@ export interface Logger {
    * threw, or otherwise a text. Default: `warn`.
    */
   error?(message: string, values: Record<string, unknown>): void;
+  /** Gets routine events, such as the planned replacement of a child process. Default: `warn`. */
+  info?(message: string, values: Record<string, unknown>): void;
 }
 
 /** The values that identify a job in a record. */
@@ -22,16 +24,18 @@ export function aboutJob({ queue, item }: { queue: string; item: QueueLeaseItem 
 }
 
 export function logTo(logger: Logger, queues: readonly string[]): Log {
-  return (level, text, more) => {
+  return (given, text, more) => {
+    // `console.info` would write to standard output, which belongs to the program.
+    const level = given === "info" && logger === console ? "warn" : given;
     const message = `querator: ${text}`;
     const values: Record<string, unknown> = { queue: queues.join(", "), ...more };
     if (logger === console && "error" in values) values.error = printable(values.error);
     const { error, ...others } = values;
     try {
-      if (level === "warn" || !logger.error) logger.warn(message, values);
+      if (level === "warn" || !logger[level]) logger.warn(message, values);
       // Error trackers that watch the console only find an exception that is an argument of its own.
       else if (logger === console && error instanceof Error) console.error(message, others, error);
-      else logger.error(message, values);
+      else logger[level](message, values);
     } catch (failure) {
       // A logger can fail on an error that it cannot print. That must not end the worker.
       console[level](message, { ...others, error: describe(error), loggerFailure: describe(failure) });

@@ -32,6 +32,8 @@ export interface WorkerOptions extends StepRules {
    * as `"500MB"` or `"2GiB"`. Default: no limit.
    */
   maxMemoryPerProcess?: number | string;
+  /** A child process is replaced if it takes longer to load its module. Default: 600,000. */
+  startTimeoutMs?: number;
   /**
    * How many more items to lease in advance, so that short handlers do not wait for calls: 0 to 1,000. If the process is
    * killed, each of them loses an attempt. Do not use it for a queue with a `rate` or `maxLeased`. Default: 0.
@@ -69,6 +71,7 @@ const WORKER_OPTIONS: OptionNames<WorkerOptions> = {
   processes: true,
   maxJobsPerProcess: true,
   maxMemoryPerProcess: true,
+  startTimeoutMs: true,
   prefetch: true,
   graceMs: true,
   maxRuntimeMs: true,

@@ -218,6 +218,7 @@ export class Worker<T = unknown> {
     const missing = this.#pool?.missing ?? 0;
     if (this.#pool) this.#send({ type: "capacity", missing });
     this.#health.set("starting", missing === this.#plan.concurrency);
+    this.#health.set("cannot-start", this.#pool?.keepsFailing ?? false);
   }
 
   async #cleanUp(ignoreSignals?: () => void): Promise<void> {

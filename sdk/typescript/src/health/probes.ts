@@ -63,7 +63,8 @@ export async function serveProbes({ address, memory }: ProbeSettings): Promise<P
 }
 
 function answer(path: string, { condition }: Health): [status: number, text: string] {
-  if (path === "/health/live") return condition === "stuck" ? [503, condition] : [200, "ok"];
+  const needsRestart = condition === "stuck" || condition === "cannot-start";
+  if (path === "/health/live") return needsRestart ? [503, condition] : [200, "ok"];
   if (path === "/health/ready") return condition ? [503, condition] : [200, "ok"];
   return [404, "the paths are /health/live and /health/ready"];
 }

@@ -1,5 +1,5 @@
-/** Why a worker is not ready, in the order of precedence. Only a worker that is stuck is not alive. */
-const CONDITIONS = ["stuck", "stopping", "starting", "blocked", "unreachable"] as const;
+/** Why a worker is not ready, in the order of precedence. A worker that is stuck or cannot start is not alive. */
+const CONDITIONS = ["stuck", "stopping", "cannot-start", "starting", "blocked", "unreachable"] as const;
 
 type Condition = (typeof CONDITIONS)[number];
 

@@ -14,12 +14,12 @@ import { packError, unpackError, WATCHDOG_FD } from "./protocol.js";
 import type { ChildSettings, Envelope, FromChild, PackedError, ToChild } from "./protocol.js";
 import { killTree, MARK_VARIABLE } from "./tree.js";
 
-const START_MS = 600_000;
 const ACCEPT_MS = 30_000;
 const EXIT_MS_MIN = 1000;
 /** How long to wait for the last output of a process. A daemon that it has started may keep the pipe open. */
 const DRAIN_MS = 1000;
 const STDERR_CHARACTERS_MAX = 16_000;
+const PORT_ADVICE = "; each child loads the module, so open ports only if inChildProcess() is false";
 /** How V8, Node, C, C++ and Rust begin the report of a fatal error. */
 const FATAL_REPORT = /(FATAL ERROR|# Fatal |Assertion .*failed|terminate called|thread '.*panicked)[^]*/;
 /** Node's flags that select the program or take a port. Children inherit all others, such as `--import tsx`. */
@@ -58,6 +58,7 @@ export class Child {
   readonly #acceptTimer = setTimeout(() => setImmediate(() => this.#checkAccepted()), ACCEPT_MS).unref();
   #sentAt = 0;
   #retiring = false;
+  #stuck = false;
   #exited = false;
   /** What is known about the end of the process. It is cleared when a job starts. */
   #evidence: { cause?: unknown; stderr?: string; stack?: string } = {};
@@ -83,8 +84,9 @@ export class Child {
       this.#evidence.stderr = `${this.#evidence.stderr ?? ""}${data.toString()}`.slice(-STDERR_CHARACTERS_MAX);
     });
     this.#send({ type: "load", settings: context.settings });
-    this.#setDeadline(START_MS, () => {
-      this.#evidence.cause = `its module did not load within ${START_MS} ms`;
+    const { startTimeoutMs } = context.settings;
+    this.#setDeadline(startTimeoutMs, () => {
+      this.#evidence.cause = `its module did not load within startTimeoutMs (${startTimeoutMs} ms)`;
       this.#kill();
     });
   }
@@ -110,10 +112,17 @@ export class Child {
   retire(): void {
     if (this.#retiring) return;
     this.#retiring = true;
-    if (!this.routes) return this.#kill();
+    if (!this.routes) {
+      this.context.log("info", "a child process is killed", {
+        reason: "the worker stopped before the process was ready",
+      });
+      return this.#kill();
+    }
     this.#send({ type: "exit" });
-    this.#setDeadline(Math.max(this.context.cancelGraceMs, EXIT_MS_MIN), () => {
-      this.context.log("warn", "a child process did not exit in time; it is killed", {});
+    const exitMs = Math.max(this.context.cancelGraceMs, EXIT_MS_MIN);
+    this.#setDeadline(exitMs, () => {
+      const reason = `its shutdown took more than ${exitMs} ms; raise cancelGraceMs`;
+      this.context.log("warn", "a child process did not exit in time; it is killed", { reason });
       this.#kill();
     });
   }
@@ -153,13 +162,18 @@ export class Child {
     }
   }
 
-  #finishJob(ending: Ending, spent: boolean): void {
-    if (this.#job?.interrupted) return this.retire();
+  #finishJob(ending: Ending, spent: string | undefined): void {
+    if (this.#job?.interrupted) return this.#replace("its job was cancelled");
     if (ending.failure) ending.failure.thrown = unpackError(ending.failure.thrown as PackedError);
     this.#job?.resolve(ending);
     this.#job = undefined;
-    if (spent) this.retire();
+    if (spent) this.#replace(spent);
     else if (!this.#exited) this.idle(this);
+  }
+
+  #replace(reason: string): void {
+    this.context.log("info", "a child process is replaced", { reason });
+    this.retire();
   }
 
   #setDeadline(ms: number, action: () => void): void {
@@ -175,6 +189,7 @@ export class Child {
   }
 
   async #killStuck({ start }: Job, reason: CancelReason): Promise<void> {
+    this.#stuck = true;
     const answered = deferred();
     this.#watchdog!.once("data", (data) => {
       this.#evidence.stack = data.toString().trimEnd();
@@ -206,6 +221,10 @@ export class Child {
     this.#watchdog?.destroy();
     const job = this.#job;
     this.#job = undefined;
+    if (job?.started && job.interrupted && !this.#retiring && !this.#stuck) {
+      const values = { ...aboutJob(job.start), error: this.#exitError("the process") };
+      this.context.log("warn", "the process of a cancelled job has ended; it is replaced", values);
+    }
     job?.resolve(this.#endingOf(job));
     return job?.started || this.#retiring ? undefined : (failure ?? this.#exitError("the process"));
   }
@@ -227,7 +246,8 @@ export class Child {
     const { stderr = "", cause = FATAL_REPORT.exec(stderr)?.[0] } = this.#evidence;
     const guess = signalCode === "SIGKILL" && cause === undefined ? ", possibly because it ran out of memory" : "";
     const how = signalCode ? `was killed by ${signalCode}${guess}` : `exited with status ${exitCode}`;
-    return new Error(`${subject} ${how}`, cause === undefined ? {} : { cause });
+    const advice = (cause as NodeJS.ErrnoException | undefined)?.code === "EADDRINUSE" ? PORT_ADVICE : "";
+    return new Error(`${subject} ${how}${advice}`, cause === undefined ? {} : { cause });
   }
 }
 

@@ -1,6 +1,11 @@
+import { createRequire } from "node:module";
+import { extname } from "node:path";
+import { fileURLToPath } from "node:url";
 import { isHandler, Router, type JobHandlers, type Middleware } from "../handlers.js";
 import type { TaskHandler } from "../tasks/task.js";
 import type { ChildSettings } from "./protocol.js";
+
+const TS_NODE = Symbol.for("ts-node.register.instance");
 
 /** What the module in the option `processes` exports. */
 export interface HandlerModule {
@@ -15,11 +20,37 @@ export interface HandlerModule {
 }
 
 export async function importHandlers(url: string): Promise<HandlerModule> {
-  const loaded = (await import(url)) as Partial<HandlerModule> & { default?: Partial<HandlerModule> };
+  const loaded = (await load(url)) as Partial<HandlerModule> & { default?: Partial<HandlerModule> };
   // Node finds only some of a CommonJS module's exports by name, but its default export has all of them.
   const exported = { ...loaded.default, ...loaded };
   if (!exported.handlers) throw new TypeError(`${url} must export 'handlers', as in: export const handlers = [...]`);
   return exported as HandlerModule;
+}
+
+async function load(url: string): Promise<unknown> {
+  const file = fileURLToPath(url);
+  // In a CommonJS project, ts-node compiles only what is required. `import()` would fail, or merely strip the types.
+  if (TS_NODE in process && [".ts", ".cts", ".tsx"].includes(extname(file))) {
+    try {
+      return createRequire(url)(file);
+    } catch (error) {
+      if (codeOf(error) !== "ERR_REQUIRE_ESM") throw error;
+    }
+  }
+  try {
+    return await import(url);
+  } catch (cause) {
+    if (codeOf(cause) !== "ERR_UNKNOWN_FILE_EXTENSION") throw cause;
+    throw new TypeError(
+      `a child process cannot load ${file}; name the compiled file in processes, or start the worker with ` +
+        "'node --import tsx' or 'node --require ts-node/register', because children inherit those flags",
+      { cause },
+    );
+  }
+}
+
+function codeOf(error: unknown): string | undefined {
+  return (error as NodeJS.ErrnoException | undefined)?.code;
 }
 
 /** Throws if the module lacks a handler or middleware that the worker was given, since that would silently not run. */

@@ -63,15 +63,20 @@ async function load(settings: ChildSettings): Promise<void> {
 }
 
 async function run(start: Start): Promise<void> {
-  const { maxJobs = Infinity, maxMemoryBytes } = loaded!.settings;
   execution = loaded!.executor.execute(start);
   const ending = await execution.ended;
   // A rejection that the handler has left unhandled ends the process now, and so fails this job instead of the next.
   await nextTurn();
   execution = undefined;
   if (ending.failure) ending.failure.thrown = packError(ending.failure.thrown);
-  const spent = ++jobCount >= maxJobs || (maxMemoryBytes !== undefined && process.memoryUsage.rss() > maxMemoryBytes);
-  send({ type: "ended", ending, spent });
+  jobCount++;
+  send({ type: "ended", ending, spent: reachedLimit(loaded!.settings) });
+}
+
+function reachedLimit({ maxJobs = Infinity, maxMemoryBytes }: ChildSettings): string | undefined {
+  const bytes = maxMemoryBytes === undefined ? 0 : process.memoryUsage.rss();
+  if (bytes > (maxMemoryBytes ?? Infinity)) return `it uses ${bytes} bytes, which is more than maxMemoryPerProcess`;
+  return jobCount >= maxJobs ? "it has reached maxJobsPerProcess" : undefined;
 }
 
 async function exit(): Promise<void> {

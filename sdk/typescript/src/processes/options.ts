@@ -1,18 +1,21 @@
 import { existsSync } from "node:fs";
 import { fileURLToPath, pathToFileURL } from "node:url";
+import { checkedMs, TIMER_MS_MAX } from "../time.js";
 import type { WorkerOptions } from "../worker-options.js";
 import type { ChildSettings } from "./protocol.js";
 
 const BYTES: Record<string, number> = { "": 1, kb: 1e3, mb: 1e6, gb: 1e9, kib: 2 ** 10, mib: 2 ** 20, gib: 2 ** 30 };
 /** A smaller number was probably meant as kilobytes or megabytes, and would replace the process after every job. */
 const MEMORY_BYTES_MIN = 10_000_000;
+const START_MS = 600_000;
 
-export type ProcessOptions = Pick<ChildSettings, "module" | "maxJobs" | "maxMemoryBytes">;
+export type ProcessOptions = Pick<ChildSettings, "module" | "maxJobs" | "maxMemoryBytes" | "startTimeoutMs">;
 
 /** Returns nothing for a worker without child processes. */
 export function processOptionsOf(options: WorkerOptions): ProcessOptions | undefined {
-  const { processes, maxJobsPerProcess: maxJobs, maxMemoryPerProcess: maxMemory } = options;
+  const { processes, maxJobsPerProcess: maxJobs, maxMemoryPerProcess: maxMemory, startTimeoutMs } = options;
   if (processes === undefined) {
+    if (startTimeoutMs !== undefined) throw new TypeError("startTimeoutMs needs the option processes");
     if (maxJobs === undefined && maxMemory === undefined) return undefined;
     throw new TypeError("maxJobsPerProcess and maxMemoryPerProcess need the option processes");
   }
@@ -24,6 +27,7 @@ export function processOptionsOf(options: WorkerOptions): ProcessOptions | undef
     module: urlOf(processes),
     maxJobs,
     maxMemoryBytes: maxMemory === undefined ? undefined : bytesOf(maxMemory),
+    startTimeoutMs: checkedMs("startTimeoutMs", startTimeoutMs ?? START_MS, 1, TIMER_MS_MAX),
   };
 }
 

@@ -8,11 +8,16 @@ import { deferred } from "../time.js";
 import { Child, type ChildContext, type Job } from "./child.js";
 
 const RESTART_MS_MAX = 30_000;
+const RETRY_MS = 60_000;
 
 /** Runs each job in one of a fixed number of child processes, and replaces the processes that end. */
 export class Pool implements Executor {
   /** How many processes have not started yet, or cannot start. A process that is merely being replaced does not count. */
   missing: number;
+  /** No process is running, and retries have not helped. */
+  keepsFailing = false;
+  /** When a start first failed while no process was running. */
+  #failingSince?: number;
   readonly #children = new Set<Child>();
   #idle: Child[] = [];
   /** Jobs wait here only while a process is being replaced. The worker's slots limit their number. */
@@ -21,7 +26,7 @@ export class Pool implements Executor {
   readonly #ready = deferred<RouteInfo[]>();
   readonly #draining = new AbortController();
 
-  /** `changed` is called when `missing` changes. */
+  /** `changed` is called when `missing` or `keepsFailing` changes. */
   constructor(
     private readonly size: number,
     private readonly context: ChildContext,
@@ -76,6 +81,7 @@ export class Pool implements Executor {
       if (value === isMissing) return;
       isMissing = value;
       this.missing += value ? 1 : -1;
+      if (!value) [this.keepsFailing, this.#failingSince] = [false, undefined];
       this.changed();
     };
     while (!signal.aborted) {
@@ -87,9 +93,18 @@ export class Pool implements Executor {
         : "a child process cannot start; trying again";
       this.context.log("error", message, { error });
       setMissing(true);
+      if (!child?.routes) this.#noteFailedStart();
       this.#releaseWaiting();
       await sleep(backoffMs(++failures, RESTART_MS_MAX), undefined, { signal }).catch(() => {}); // It rejects on a stop.
     }
+  }
+
+  #noteFailedStart(): void {
+    if (this.missing < this.size) return;
+    this.#failingSince ??= performance.now();
+    const retryMs = Math.min(RETRY_MS, this.context.settings.startTimeoutMs);
+    this.keepsFailing = performance.now() - this.#failingSince >= retryMs;
+    this.changed();
   }
 
   async #runChild(available: () => void): Promise<{ child?: Child; error: unknown }> {

@@ -26,6 +26,7 @@ export interface ChildSettings extends ExecutionSettings, Omit<StepRules, "inTra
   checksTransactions: boolean;
   maxJobs?: number;
   maxMemoryBytes?: number;
+  startTimeoutMs: number;
 }
 
 export type ToChild =
@@ -41,8 +42,8 @@ export type FromChild =
   | { type: "progress"; key: number; text: string }
   | { type: "call"; id: number; key: number; name: string; fields: Readonly<Record<string, unknown>> }
   | { type: "warn"; message: string; values: Record<string, unknown>; error?: PackedError }
-  /** `ending.failure.thrown` is packed. `spent` means that the process has reached one of its limits. */
-  | { type: "ended"; ending: Ending; spent: boolean }
+  /** `ending.failure.thrown` is packed. `spent` says which of its limits the process has reached. */
+  | { type: "ended"; ending: Ending; spent?: string }
   /** The process has started a program, or has seen its end. */
   | { type: "program"; pid: number; running: boolean }
   | { type: "exiting"; error: PackedError };

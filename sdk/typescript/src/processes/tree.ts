@@ -8,6 +8,14 @@ import { readdirSync, readFileSync } from "node:fs";
  */
 export const MARK_VARIABLE = "_QUERATOR_CHILD";
 
+/**
+ * Whether this is a child of a worker with `processes`, or a program that such a child has started. Each child loads the
+ * handlers' module again. Use this to skip what only the parent may do, such as listening on a port.
+ */
+export function inChildProcess(): boolean {
+  return process.env[MARK_VARIABLE] !== undefined;
+}
+
 interface Entry {
   pid: number;
   parent: number;

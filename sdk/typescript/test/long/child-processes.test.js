@@ -2,9 +2,9 @@
 import assert from "node:assert/strict";
 import { rmSync, writeFileSync } from "node:fs";
 import { test } from "node:test";
-import { Worker } from "querator";
+import { inChildProcess, Worker } from "querator";
 import { alive, compileSegfault, MODULE, processTest } from "../process-support.js";
-import { probe, root, runNode, tapped, until } from "../support.js";
+import { listen, probe, root, runNode, tapped, until } from "../support.js";
 
 const spawns = [{}, { detached: true }];
 
@@ -31,6 +31,9 @@ processTest("a handler that obeys its signal leaves no programs", async ({ log, 
   serve({ cancelGraceMs: 600_000 });
   await assert.rejects(perform("obey", "limited", { spawns }), /more than 300 ms/);
   assert.deepEqual([alive(notes("grandchildren")), notes("shutdowns").length, log.find(/stuck/)], [[], 1, []]);
+  assert.equal(log.find(/is replaced/)[0].reason, "its job was cancelled");
+  await assert.rejects(perform("exitOnCancel", "limited"), /more than 300 ms/);
+  assert.match(log.find(/cancelled job has ended/)[0].error.message, /status 3/);
 });
 
 processTest(
@@ -110,7 +113,7 @@ processTest(
   },
 );
 
-processTest("a process is reused until it reaches a limit", async ({ notes, serve, perform }) => {
+processTest("a process is reused until it reaches a limit", async ({ log, notes, serve, perform }) => {
   serve({ maxJobsPerProcess: 3, maxMemoryPerProcess: "200MB", cancelGraceMs: 60_000 });
   const used = [];
   for (const action of ["return", "throw", "return", "leak", "return"])
@@ -120,6 +123,70 @@ processTest("a process is reused until it reaches a limit", async ({ notes, serv
     [0, undefined, 0, 1, 2],
   );
   assert.deepEqual(notes("shutdowns"), notes("pids").slice(0, 2));
+  const [jobs, memory] = log.find(/is replaced/);
+  assert.match(jobs.reason, /maxJobsPerProcess/);
+  assert.match(memory.reason, /\d+ bytes.*maxMemoryPerProcess/);
+});
+
+processTest("a child that exits too slowly is logged", async ({ folder, log, serve, perform }) => {
+  writeFileSync(
+    `${folder}/slow.mjs`,
+    `export * from "${MODULE}"; export const shutdown = () => new Promise(() => {});`,
+  );
+  const worker = serve({ processes: `${folder}/slow.mjs` });
+  await perform("return");
+  await worker.stop();
+  assert.match(log.find(/it is killed/)[0].reason, /more than 1000 ms; raise cancelGraceMs/);
+});
+
+for (const [trouble, cause] of Object.entries({ broken: /deploy is broken/, hanging: /startTimeoutMs/ })) {
+  processTest(`the liveness probe fails while no child starts despite retries (${trouble})`, async (context) => {
+    const { folder, log, serve, perform } = context;
+    writeFileSync(`${folder}/${trouble}`, "");
+    const worker = serve({ health: "127.0.0.1:0", startTimeoutMs: 10_000 });
+    await until(() => log.find(/cannot start/).length > 1);
+    await until(async () => (await probe(worker.healthPort)).every((each) => each === "503 cannot-start"));
+    assert.ok(log.find(/cannot start/).some(({ error }) => cause.test(error.cause)));
+    rmSync(`${folder}/${trouble}`);
+    await perform("return");
+    assert.deepEqual(await probe(worker.healthPort), ["200 ok", "200 ok"]);
+  });
+}
+
+processTest("a module can leave a port to the parent", async ({ folder, log, serve, perform, t }) => {
+  const { port } = (await listen(t)).server.address();
+  const source = (condition) => `
+    import { once } from "node:events";
+    import { createServer } from "node:http";
+    import { inChildProcess } from ${JSON.stringify(`${root}dist/cjs/index.js`)};
+    export * from "${MODULE}";
+    if (${condition}) await once(createServer().listen(${port}, "127.0.0.1"), "listening");`;
+  writeFileSync(`${folder}/metrics.mjs`, source("true"));
+  serve({ processes: `${folder}/metrics.mjs` });
+  await until(() => log.find(/cannot start/).some(({ error }) => /inChildProcess/.test(error.message)));
+  writeFileSync(`${folder}/metrics.mjs`, source("!inChildProcess()"));
+  await perform("return");
+  assert.equal(inChildProcess(), false);
+});
+
+processTest("a module that Node cannot load is reported with the remedy", async ({ folder, log, serve }) => {
+  writeFileSync(`${folder}/handlers.tsx`, "export const handlers = String;");
+  serve({ processes: `${folder}/handlers.tsx` });
+  await until(() => log.find(/cannot start/).some(({ error }) => /ts-node\/register/.test(error.cause)));
+});
+
+// This is what systemd does with KillMode=mixed.
+processTest("a job's program finishes if only the worker gets SIGTERM", async ({ folder, notes, add, result, t }) => {
+  const text = `import { writeFileSync } from "node:fs";
+    import { TaskWorker } from "querator";
+    import { handlers } from "${MODULE}";
+    const running = new TaskWorker(handlers, { processes: "${MODULE}", concurrency: 1, graceMs: 600_000 }).run();
+    process.on("SIGTERM", () => writeFileSync(${JSON.stringify(`${folder}/proceed`)}, ""));
+    await running;`;
+  const [program, id] = [runNode(t, root, "--input-type=module", "--eval", text), await add({ action: "program" })];
+  await until(() => notes("grandchildren").length === 1);
+  await program.stops();
+  assert.equal((await result(id)).attempts, 1);
 });
 
 processTest("a child that cannot start is reported, and uses no attempts", async (context) => {
@@ -204,6 +271,8 @@ test("bad options are refused", () => {
   for (const [options, message] of [
     [{ processes: 4 }, /concurrency sets the number/],
     [{ processes: "absent.js" }, /absent\.js does not exist/],
+    [{ startTimeoutMs: 5 }, /needs the option processes/],
+    [{ processes: MODULE, startTimeoutMs: 0 }, /startTimeoutMs must/],
     [{ maxJobsPerProcess: 5 }, /need the option processes/],
     [{ processes: MODULE, maxJobsPerProcess: 0 }, /1 or more/],
     [{ processes: MODULE, maxMemoryPerProcess: 500 }, /such as "500MB"/],

@@ -12,6 +12,7 @@ const leaked = [];
 
 if (existsSync(`${folder}/broken`)) throw new Error("the deploy is broken");
 if (process.send) note("pids", process.pid);
+if (existsSync(`${folder}/hanging`)) await never();
 
 const actions = {
   return() {},
@@ -23,6 +24,9 @@ const actions = {
   native: () => pbkdf2Sync("", "", 2 ** 31 - 1, 64, "sha512"),
   shell: () => execFileSync("sh", ["-c", 'echo $$ >>"$TEST_FOLDER/pids"; exec sleep 600']),
   obey: ({ signal }) => signal.aborted || once(signal, "abort"),
+  exitOnCancel: (item) => Promise.resolve(actions.obey(item)).then(actions.exit),
+  program: () =>
+    execFileSync("sh", ["-c", "echo $$ >>grandchildren; until [ -e proceed ]; do sleep 0.1; done"], { cwd: folder }),
   segfault() {
     if (existsSync(`${folder}/segfault.node`)) process.dlopen({ exports: {} }, `${folder}/segfault.node`);
     else process.kill(process.pid, "SIGSEGV");
