@@ -1,23 +1,13 @@
 // Installs the packed SDK into a copy of examples/commonjs outside the checkout, and compiles and runs the example.
 // It downloads TypeScript, so it is not part of `npm test`.
 import assert from "node:assert/strict";
-import { execFileSync } from "node:child_process";
-import { cpSync, mkdtempSync, rmSync } from "node:fs";
-import { tmpdir } from "node:os";
+import { writeFileSync } from "node:fs";
 import { test } from "node:test";
-import { root, runNode, url } from "./support.js";
+import { installExample } from "./installed-example.js";
+import { nodeTest, runNode } from "./support.js";
 
 test("the CommonJS example runs from an installed package", async (t) => {
-  assert.ok(url, "set QUERATOR_TEST_URL or QUERATOR_COMMAND");
-  const cwd = mkdtempSync(`${tmpdir()}/commonjs-`);
-  t.after(() => rmSync(cwd, { recursive: true }));
-  const run = (program, ...args) => execFileSync(program, args, { cwd, stdio: "inherit" });
-  cpSync(`${root}../../examples/commonjs`, cwd, { recursive: true, filter: (path) => !path.endsWith("node_modules") });
-  run("npm", "pkg", "delete", "dependencies");
-  const archive = execFileSync("npm", ["pack", "--silent", "--ignore-scripts", root], { cwd, encoding: "utf8" }).trim();
-  run("npm", "install", "--no-audit", "--no-fund", `./${archive}`);
-
-  run("npm", "run", "build");
+  const { cwd, run } = installExample(t, "commonjs");
   run("npx", "tsc", "--noEmit", "--skipLibCheck", "--module", "node16");
   run(process.execPath, "dist/handlers.test.js");
 
@@ -29,3 +19,25 @@ test("the CommonJS example runs from an installed package", async (t) => {
   await program.stops();
   assert.equal(await program.prints(/completed \d+, rejected \d+/), "completed 2, rejected 1");
 });
+
+nodeTest(
+  "child processes load TypeScript with ts-node",
+  async ({ client, queue, t }) => {
+    const { cwd } = installExample(t, "commonjs", "ts-node@10.9.2");
+    const worker = `import { Worker } from "querator";
+    void new Worker("${queue}", { processes: require.resolve("./child"), concurrency: 1 }).run();`;
+    writeFileSync(`${cwd}/worker.ts`, worker);
+    writeFileSync(`${cwd}/child.ts`, 'export { welcome as handlers } from "./handlers";');
+
+    for (const flags of [
+      ["node_modules/.bin/ts-node", "--transpileOnly"],
+      ["--require", "ts-node/register"],
+    ]) {
+      await client.produce(queue, { to: "ada@example.com" });
+      const program = runNode(t, cwd, ...flags, "worker.ts");
+      await program.prints(/welcomed ada@example.com/);
+      await program.stops();
+    }
+  },
+  600_000,
+);

@@ -98,7 +98,7 @@ export function runNode(t, cwd, ...args) {
     logs: (pattern) => until(() => pattern.test(log)),
     stops: async () => assert.deepEqual(child.kill() && (await once(child, "exit")), [0, null]),
     kill: () => child.kill("SIGKILL"),
-    hasEnded: () => child.exitCode !== null,
+    hasEnded: () => child.exitCode !== null || child.signalCode !== null,
   };
 }
 

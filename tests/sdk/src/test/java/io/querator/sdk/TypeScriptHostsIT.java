@@ -6,7 +6,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/// The TypeScript SDK as a dependency of a CommonJS project. [InstalledIT] covers ES modules.
+/// The TypeScript SDK in a CommonJS project and in NestJS. [InstalledIT] covers ES modules.
 @Tag("long")
 final class TypeScriptHostsIT {
   @Test
@@ -16,5 +16,14 @@ final class TypeScriptHostsIT {
         Map.of("QUERATOR_COMMAND", Nodes.command(directory)),
         "node",
         Toolchain.TYPESCRIPT.file("test/commonjs-example.js"));
+  }
+
+  @Test
+  void theNestJsExampleRunsFromAnInstalledPackage(@TempDir Path directory) throws Exception {
+    Script.run(
+        "nestjs-example",
+        Map.of("QUERATOR_COMMAND", Nodes.command(directory)),
+        "node",
+        Toolchain.TYPESCRIPT.file("test/nestjs-example.js"));
   }
 }
