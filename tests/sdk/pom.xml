@@ -133,13 +133,19 @@
                   <groupId>tools.jackson.core</groupId>
                   <artifactId>jackson-core</artifactId>
                   <version>${oldest-jackson.version}</version>
-                  <outputDirectory>${project.build.directory}/oldest-jackson</outputDirectory>
+                  <outputDirectory>${project.build.directory}/oldest</outputDirectory>
                 </artifactItem>
                 <artifactItem>
                   <groupId>tools.jackson.core</groupId>
                   <artifactId>jackson-databind</artifactId>
                   <version>${oldest-jackson.version}</version>
-                  <outputDirectory>${project.build.directory}/oldest-jackson</outputDirectory>
+                  <outputDirectory>${project.build.directory}/oldest</outputDirectory>
+                </artifactItem>
+                <artifactItem>
+                  <groupId>com.google.protobuf</groupId>
+                  <artifactId>protobuf-java</artifactId>
+                  <version>${protoc.version}</version>
+                  <outputDirectory>${project.build.directory}/oldest</outputDirectory>
                 </artifactItem>
               </artifactItems>
             </configuration>

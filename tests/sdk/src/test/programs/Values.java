@@ -1,4 +1,6 @@
+import com.google.protobuf.Message;
 import io.querator.client.task.Job;
+import io.querator.client.task.ObjectTask;
 import io.querator.client.task.Task;
 import io.querator.client.task.TaskQueue;
 import io.querator.client.task.Tasks;
@@ -10,6 +12,8 @@ import java.time.OffsetDateTime;
 import java.util.ArrayList;
 import java.util.List;
 import lombok.Data;
+import lombok.Value;
+import tools.jackson.databind.PropertyNamingStrategies;
 import tools.jackson.databind.json.JsonMapper;
 
 /** Runs an old job with a newer record and with Lombok's classes, and prints what arrives. */
@@ -36,6 +40,22 @@ public class Values {
     private final List<String> items = new ArrayList<>();
   }
 
+  @Value
+  static class Label {
+    String postCode;
+    int copies;
+  }
+
+  static void printLabel(FakeNode node, TaskQueue queue) {
+    JsonMapper mapper =
+        JsonMapper.builder().propertyNamingStrategy(PropertyNamingStrategies.SNAKE_CASE).build();
+    ObjectTask<Label, Void> task = queue.objectTask("print", Label.class);
+    try (Tasks tasks = Tasks.strict(node.client(), Strictness.V0_6, mapper)) {
+      tasks.enqueue(task, new Label("10115", 2));
+      node.run(tasks.worker().handleVoid(task, item -> System.out.println(item.payload())).build());
+    }
+  }
+
   static void ship(Item<Parcel> item) throws Exception {
     Basket basket = new Basket();
     basket.getItems().add("book");
@@ -51,6 +71,7 @@ public class Values {
 
   public static void main(String[] arguments) {
     System.out.println("Jackson " + JsonMapper.shared().version());
+    System.out.println(Message.class.getResource("Message.class"));
     TaskQueue queue = TaskQueue.named("parcels").keep(Duration.ofDays(1));
     Task<Parcel, Void> task = queue.task("ship", Parcel.class);
     OldParcel old = new OldParcel(30, OffsetDateTime.parse("2027-01-01T00:30+01:00"));
@@ -59,6 +80,7 @@ public class Values {
       Job<Void> job = tasks.enqueue(queue.task("ship", OldParcel.class), old);
       node.run(tasks.worker().handleVoid(task, Values::ship).build());
       System.out.println(job.status().item().getError());
+      printLabel(node, queue);
     }
   }
 }

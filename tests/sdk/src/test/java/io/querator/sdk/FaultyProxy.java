@@ -26,6 +26,7 @@ final class FaultyProxy implements AutoCloseable {
       HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).build();
   private final Set<String> toLose = ConcurrentHashMap.newKeySet();
   private final AtomicInteger faults = new AtomicInteger();
+  private volatile boolean down;
   private final URI node;
   private final Duration timeout;
   private final LocalServer server;
@@ -52,11 +53,22 @@ final class FaultyProxy implements AutoCloseable {
     return faults.get();
   }
 
+  /// While the proxy is down, it answers every call with 503.
+  void setDown(boolean value) {
+    down = value;
+  }
+
   URI uri() {
     return server.uri();
   }
 
   private void pass(HttpExchange exchange) throws IOException {
+    if (down) {
+      try (exchange) {
+        fail(exchange, 503);
+      }
+      return;
+    }
     String path = exchange.getRequestURI().getPath();
     HttpRequest.Builder request =
         HttpRequest.newBuilder(node.resolve(path))

@@ -6,12 +6,15 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.querator.client.QueratorClient;
 import io.querator.client.message.QueuePart;
 import io.querator.client.message.QueueRedriveRequest;
+import io.querator.client.message.Schedule;
 import io.querator.client.message.SchedulesListRequest;
 import io.querator.client.task.Job;
 import io.querator.client.task.JobState;
+import io.querator.client.task.Overlap;
 import io.querator.client.task.Task;
 import io.querator.client.task.TaskQueue;
 import io.querator.client.task.Tasks;
+import io.querator.client.work.Health;
 import io.querator.client.work.NewItem;
 import io.querator.client.work.Reject;
 import io.querator.client.work.SplitOptions;
@@ -62,6 +65,80 @@ final class JavaTasksIT {
             .toList();
 
     assertThat(paused).containsExactly(false, false, true, true, false);
+  }
+
+  private Schedule declare(Task<Input, Integer> task) {
+    tasks.worker().handle(task, _ -> 0).build().close();
+    return client
+        .schedules(SchedulesListRequest.newBuilder().setQueueName(queue.name()).build())
+        .getItems(0);
+  }
+
+  @Test
+  void changesOnlyTheOptionsOfAScheduleThatItsTaskDeclares() {
+    Task<Input, Integer> daily = echo.every(Duration.ofDays(1), new Input(0));
+    client.putSchedule(
+        declare(daily).toBuilder().setOverlap("allow").setCatchUp("20s").setJitter("5s").build());
+
+    assertThat(
+            Stream.of(
+                    daily,
+                    echo.noCron(),
+                    daily.overlap(Overlap.SKIP),
+                    daily.catchUp(Duration.ofSeconds(30)).jitter(Duration.ofSeconds(1)))
+                .map(this::declare))
+        .map(one ->
+            String.join(" ", one.getEvery(), one.getOverlap(), one.getCatchUp(), one.getJitter()))
+        .containsExactly(
+            "24h0m0s allow 20s 5s",
+            "24h0m0s allow 20s 5s",
+            "24h0m0s skip 20s 5s",
+            "24h0m0s skip 30s 1s");
+    assertThat(declare(daily.jitter(Duration.ZERO)).getJitter()).isIn("", "0s");
+    assertThatThrownBy(() -> echo.overlap(Overlap.ALLOW)).hasMessageContaining("needs a schedule");
+    assertThatThrownBy(() -> echo.every(Duration.ofMillis(10), new Input(0)))
+        .hasMessage("every must be at least 1s, but is 10ms");
+  }
+
+  private static Worker startInBackground(Tasks tasks, Task<Input, Integer> task) {
+    return tasks.worker().handle(task, _ -> 7).declareInBackground().build().start();
+  }
+
+  @Test
+  void startsAndStopsWithoutANodeAndDeclaresWhenOneAnswers(Nodes nodes) throws Exception {
+    try (FaultyProxy proxy = new FaultyProxy(nodes.uri("n1"), Patience.LIMIT);
+        QueratorClient behind = QueratorClient.to(proxy.uri());
+        Tasks remote = new Tasks(behind)) {
+      proxy.setDown(true);
+      Worker stopped = startInBackground(remote, echo);
+      Patience.await().until(() -> proxy.faults() > 0);
+      stopped.close();
+      assertThat(stopped.await().completed()).isZero();
+      assertThat(stopped.awaitDeclarations(Patience.LIMIT)).isFalse();
+
+      try (Worker worker =
+          startInBackground(remote, echo.every(Duration.ofSeconds(1), new Input(0)))) {
+        assertThat(worker.awaitDeclarations(Duration.ofMillis(100))).isFalse();
+        assertThat(worker.health()).isEqualTo(Health.STARTING);
+
+        proxy.setDown(false);
+
+        assertThat(worker.awaitDeclarations(Patience.LIMIT)).isTrue();
+        Patience.await().until(() -> worker.summary().completed() > 0);
+      } finally {
+        tasks.worker().handle(echo.noCron(), _ -> 0).build().close();
+      }
+    }
+  }
+
+  @Test
+  void stopsIfANodeRefusesADeclarationInTheBackground() {
+    try (Worker worker = startInBackground(tasks, echo.cron("0 0 3 * * *", new Input(0)))) {
+      assertThatThrownBy(() -> worker.awaitDeclarations(Patience.LIMIT))
+          .hasMessageContaining("cron");
+      assertThatThrownBy(worker::await).hasMessageContaining("cron");
+      assertThat(worker.health()).isEqualTo(Health.STOPPING);
+    }
   }
 
   @Test

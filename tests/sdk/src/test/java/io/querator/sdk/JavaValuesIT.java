@@ -10,7 +10,7 @@ import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/// Values on Java 17, with Lombok's classes, and with the oldest and the newest Jackson.
+/// Values on Java 17, with Lombok's classes, and with the oldest and the newest libraries.
 final class JavaValuesIT {
   @TempDir private Path directory;
 
@@ -18,21 +18,26 @@ final class JavaValuesIT {
   void arriveOrAreRefusedWithEachJackson() throws Exception {
     String classes = directory + File.pathSeparator + Sdk.classPath();
     run(
-        List.of(Jdk.JAVA_17.home().resolve("bin/javac").toString(), "-d", directory.toString()),
+        List.of(
+            Jdk.JAVA_17.home().resolve("bin/javac").toString(),
+            "-parameters",
+            "-d",
+            directory.toString()),
         "target/lombok/*" + File.pathSeparator + classes,
         "src/test/programs/Values.java");
 
     String oldest =
-        run(Jdk.JAVA_17.java(), "target/oldest-jackson/*" + File.pathSeparator + classes, "Values");
+        run(Jdk.JAVA_17.java(), "target/oldest/*" + File.pathSeparator + classes, "Values");
     String newest = run(Jdk.JAVA_17.java(), classes, "Values");
 
-    assertThat(oldest).contains("Jackson 3.1.");
+    assertThat(oldest).contains("Jackson 3.1.", "protobuf-java-4.32.1");
     assertThat(List.of(oldest, newest))
         .allSatisfy(output ->
             assertThat(output)
                 .contains(
                     "Parcel[kilos=30, at=2027-01-01T00:30+01:00, floor=0]",
                     "Basket(items=[book])",
+                    "Label(postCode=10115, copies=2)",
                     "value.items would not arrive as it was sent")
                 .doesNotContain("Cart(items"));
   }

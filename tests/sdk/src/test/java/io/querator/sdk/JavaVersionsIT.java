@@ -1,19 +1,24 @@
 package io.querator.sdk;
 
+import static java.util.stream.Collectors.joining;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import io.querator.client.QueratorClient;
 import io.querator.client.message.QueuesInfoRequest;
 import io.querator.client.message.StorageItem;
+import io.querator.client.work.Codec;
 import io.querator.client.work.LocalNode;
+import io.querator.client.work.Worker;
 import java.io.File;
+import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
@@ -67,6 +72,45 @@ final class JavaVersionsIT {
   @Test
   void theReadmeRunsOnJava17() throws Exception {
     runReadme(Jdk.JAVA_17);
+  }
+
+  /// A program whose handler ends only after its main thread has.
+  static final class OnVirtualThreads {
+    private OnVirtualThreads() {}
+
+    public static void main(String[] arguments) {
+      Thread main = Thread.currentThread();
+      Worker.builder(QueratorClient.to(URI.create(arguments[0])), arguments[1])
+          .threads(Thread.ofVirtual().factory())
+          .handle(Codec.text(), _ -> main.join())
+          .maxItems(1)
+          .build()
+          .start();
+    }
+  }
+
+  @Test
+  void aWorkerOnVirtualThreadsKeepsAJvmWithoutJacksonAlive() throws Exception {
+    TestQueue queue = queue(Duration.ofMinutes(1));
+    queue.produce("only", "text");
+    String withoutJackson =
+        Stream.of(Sdk.classPath().split(File.pathSeparator, -1))
+            .filter(entry -> !entry.contains("jackson"))
+            .collect(joining(File.pathSeparator));
+
+    // The last class path on a command line wins.
+    Process program =
+        start(
+            Jdk.JAVA_25,
+            log("java-virtual"),
+            "-cp",
+            withoutJackson,
+            OnVirtualThreads.class.getName(),
+            node.uri().toString(),
+            queue.name());
+
+    assertThat(awaitEnd(program)).isZero();
+    queue.awaitEmpty();
   }
 
   @Test
