@@ -13,6 +13,7 @@ import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.time.Duration;
 import java.time.InstantSource;
+import java.util.List;
 import javax.net.ssl.SSLContext;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -51,6 +52,21 @@ final class CertificatesIT {
       Files.delete(used.nodeKey());
       certificates.look();
       assertThat(certificates.failures()).hasValue(2);
+    }
+  }
+
+  @ParameterizedTest
+  @CsvSource({"UTF-8", "UTF-16LE", "UTF-16BE"})
+  void readsFilesAsWindowsToolsWriteThem(String charset) throws IOException, InterruptedException {
+    TrialCertificates made = TestCertificates.FIRST.copy();
+    for (Path file : List.of(made.authority(), made.nodeCertificate(), made.nodeKey())) {
+      Files.write(
+          file, ("\uFEFF" + Files.readString(file).replace("\n", "\r\n")).getBytes(charset));
+    }
+
+    TlsFiles files = new TlsFiles(made.authority(), made.nodeCertificate(), made.nodeKey());
+    try (Certificates certificates = new Certificates("api", files, InstantSource.system())) {
+      assertThat(certificates.secondsLeft()).isPositive();
     }
   }
 
