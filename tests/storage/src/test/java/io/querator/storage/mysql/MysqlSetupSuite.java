@@ -221,6 +221,19 @@ abstract class MysqlSetupSuite {
     open().close();
   }
 
+  @Test
+  void waitsForAServerWhoseTransactionsAreReadOnly() throws SQLException {
+    execute("SET GLOBAL TRANSACTION READ ONLY");
+    try {
+      assertThatThrownBy(this::open)
+          .isInstanceOf(StorageException.Unavailable.class)
+          .hasMessageContaining("transaction_read_only is on");
+    } finally {
+      execute("SET GLOBAL TRANSACTION READ WRITE");
+    }
+    open().close();
+  }
+
   private boolean isWritable() throws SQLException {
     try (Connection connection = database.connect()) {
       return Session.isWritable(connection);
