@@ -11,6 +11,7 @@ import io.querator.storage.catalog.Catalogue;
 import io.querator.storage.database.Database;
 import io.querator.storage.database.DatabaseSettings;
 import io.querator.storage.embedded.EmbeddedPostgres;
+import io.querator.storage.login.LoginBackoff;
 import io.querator.storage.outbox.OutboxName;
 import io.querator.storage.url.PasswordSource;
 import java.io.IOException;
@@ -46,6 +47,9 @@ final class Databases implements AutoCloseable {
   private final StopRequest stop;
   private final List<LateDatabase> databases = new CopyOnWriteArrayList<>();
   private volatile @Nullable EmbeddedPostgres embedded;
+
+  /// Storages and outboxes often use one account, so they back off together.
+  private final LoginBackoff logins = LoginBackoff.of(() -> null);
 
   /// @param meters receives the metrics of the connection pools
   /// @param stop aborts the wait for storages to open
@@ -227,11 +231,11 @@ final class Databases implements AutoCloseable {
     return own;
   }
 
-  private static DatabaseSettings external(StorageSettings storage) {
+  private DatabaseSettings external(StorageSettings storage) {
     return database(storage, storage.url().reveal(), storage.user(), password(storage));
   }
 
-  private static DatabaseSettings database(
+  private DatabaseSettings database(
       StorageSettings storage, String url, @Nullable String user, PasswordSource password) {
     return new DatabaseSettings(
         storage.name(),
@@ -242,7 +246,7 @@ final class Databases implements AutoCloseable {
         storage.commitTimeout(),
         storage.preparedStatements(),
         storage.durableWithoutFsync(),
-        password);
+        logins.sharedWith(password));
   }
 
   /// Returns the source of a storage's password, which is either a setting or a file.

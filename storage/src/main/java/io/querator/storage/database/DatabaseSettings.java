@@ -2,7 +2,7 @@ package io.querator.storage.database;
 
 import static java.util.Objects.requireNonNull;
 
-import io.querator.storage.sql.login.LoginBackoff;
+import io.querator.storage.login.LoginBackoff;
 import io.querator.storage.url.PasswordSource;
 import java.time.Duration;
 import org.jspecify.annotations.Nullable;

@@ -3,7 +3,7 @@ package io.querator.storage.mysql;
 import io.querator.storage.alarm.LimitedSockets;
 import io.querator.storage.sql.Connector;
 import io.querator.storage.sql.Hosts;
-import io.querator.storage.sql.login.LoginBackoff;
+import io.querator.storage.sql.SqlLogins;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.util.Properties;
@@ -24,7 +24,7 @@ final class MysqlConnector implements Connector {
   private final MysqlUrl url;
   private final Hosts hosts;
   private final Properties properties;
-  private final LoginBackoff logins;
+  private final SqlLogins logins;
   private final Preparation preparation;
   private final Driver driver = new Driver();
   private volatile boolean withoutTls;
@@ -39,7 +39,12 @@ final class MysqlConnector implements Connector {
     this.hosts = hosts;
     this.url = MysqlUrl.parse(settings.url());
     this.properties = properties(settings, url, silentSeconds);
-    this.logins = LoginBackoff.of(settings.passwordSource());
+    this.logins =
+        new SqlLogins(
+            properties.getProperty("user"),
+            settings.passwordSource(),
+            url.password(),
+            error -> error.getErrorCode() == MysqlErrors.ACCESS_DENIED);
     this.preparation = preparation;
   }
 
@@ -81,7 +86,7 @@ final class MysqlConnector implements Connector {
   }
 
   private Connection connect(String host) throws SQLException {
-    Connection connection = withTls(host);
+    Connection connection = logins.logIn(host, password -> withTls(host, password));
     try {
       if (hosts.hasSeveral() && !Session.isWritable(connection)) {
         throw new SQLException(host + " is read-only", "08004");
@@ -95,46 +100,41 @@ final class MysqlConnector implements Connector {
   }
 
   /// The driver has no `prefer` mode, so that mode tries TLS first and then falls back.
-  private Connection withTls(String host) throws SQLException {
+  private Connection withTls(String host, @Nullable String password) throws SQLException {
     return switch (url.tls()) {
-      case DISABLE -> plain(host);
-      case REQUIRE -> connect(host, "trust");
-      case VERIFY_CA -> connect(host, "verify-ca");
-      case VERIFY_FULL -> connect(host, "verify-full");
-      case ALLOW, PREFER -> withoutTls ? plain(host) : preferTls(host);
+      case DISABLE -> plain(host, password);
+      case REQUIRE -> logIn(host, "trust", password);
+      case VERIFY_CA -> logIn(host, "verify-ca", password);
+      case VERIFY_FULL -> logIn(host, "verify-full", password);
+      case ALLOW, PREFER -> withoutTls ? plain(host, password) : preferTls(host, password);
     };
   }
 
-  private Connection preferTls(String host) throws SQLException {
+  private Connection preferTls(String host, @Nullable String password) throws SQLException {
     try {
-      return connect(host, "trust");
+      return logIn(host, "trust", password);
     } catch (SQLException e) {
       if (!String.valueOf(e.getMessage()).contains("ssl not enabled in the server")) {
         throw e;
       }
-      Connection connection = plain(host);
+      Connection connection = plain(host, password);
       withoutTls = true;
       return connection;
     }
   }
 
   /// Without TLS, SHA-256 authentication has to retrieve the server's public key first.
-  private Connection plain(String host) throws SQLException {
-    return connect(host, "disable");
-  }
-
-  private Connection connect(String host, String sslMode) throws SQLException {
-    return logins.logIn(
-        host,
-        password -> logIn(host, sslMode, password),
-        error -> error.getErrorCode() == MysqlErrors.ACCESS_DENIED);
+  private Connection plain(String host, @Nullable String password) throws SQLException {
+    return logIn(host, "disable", password);
   }
 
   private Connection logIn(String host, String sslMode, @Nullable String password)
       throws SQLException {
     Properties all = new Properties();
     all.putAll(properties);
-    put(all, "password", password, url.password());
+    if (password != null) {
+      all.setProperty("password", password);
+    }
     all.setProperty("sslMode", sslMode);
     if (sslMode.equals("disable")) {
       all.putIfAbsent("allowPublicKeyRetrieval", "true");

@@ -2,7 +2,7 @@ package io.querator.storage.postgres;
 
 import io.querator.storage.sql.Connector;
 import io.querator.storage.sql.Hosts;
-import io.querator.storage.sql.login.LoginBackoff;
+import io.querator.storage.sql.SqlLogins;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.util.List;
@@ -19,7 +19,7 @@ final class PostgresConnector implements Connector {
   private final PostgresUrl url;
   private final Hosts hosts;
   private final Properties properties;
-  private final LoginBackoff logins;
+  private final SqlLogins logins;
   private final int socketTimeoutMillis;
   private final boolean ownSessions;
   private final String localSettings;
@@ -37,8 +37,13 @@ final class PostgresConnector implements Connector {
     this.localSettings = Session.local(session);
     this.url = PostgresUrl.parse(settings.url());
     this.hosts = hosts;
-    this.logins = LoginBackoff.of(settings.passwordSource());
     this.properties = Session.properties(settings, silentSeconds, session);
+    this.logins =
+        new SqlLogins(
+            properties.getProperty("user"),
+            settings.passwordSource(),
+            url.password(),
+            PostgresDialect.ERRORS::isWrongPassword);
     this.socketTimeoutMillis =
         Integer.parseInt(properties.getProperty("socketTimeout", "0")) * 1_000;
     this.ownSessions = settings.preparedStatements();
@@ -64,8 +69,7 @@ final class PostgresConnector implements Connector {
   }
 
   private Connection connect(String host) throws SQLException {
-    return logins.logIn(
-        host, password -> logIn(host, password), PostgresDialect.ERRORS::isWrongPassword);
+    return logins.logIn(host, password -> logIn(host, password));
   }
 
   private Connection logIn(String host, @Nullable String password) throws SQLException {

@@ -16,6 +16,7 @@ import io.micrometer.core.instrument.MeterRegistry;
 import io.micrometer.core.instrument.binder.mongodb.MongoMetricsConnectionPoolListener;
 import io.querator.storage.Micros;
 import io.querator.storage.StorageException;
+import io.querator.storage.login.LoginBackoff;
 import io.querator.storage.mongo.Collections;
 import io.querator.storage.mongo.Documents;
 import io.querator.storage.mongo.MongoSettings;
@@ -154,6 +155,7 @@ public final class Connections implements AutoCloseable {
       builder.applyToConnectionPoolSettings(
           pool -> pool.addConnectionPoolListener(new MongoMetricsConnectionPoolListener(meters)));
     }
+    LoginGate.apply(LoginBackoff.of(settings.passwordSource()), url, builder);
     Encryption.apply(MongoUrl.parse(settings.url()).tls(), builder);
     if (url.getApplicationName() == null) {
       builder.applicationName("querator");

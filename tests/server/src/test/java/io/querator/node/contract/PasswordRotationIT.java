@@ -11,6 +11,7 @@ import io.querator.storage.TestMysqlServer;
 import io.querator.storage.TestPostgres;
 import io.querator.storage.TestPostgresServer;
 import io.querator.storage.mongo.TestMongoServer;
+import io.querator.storage.sql.Query;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -20,6 +21,7 @@ import java.sql.SQLException;
 import java.sql.Statement;
 import java.time.Duration;
 import java.util.List;
+import java.util.concurrent.Callable;
 import java.util.stream.Stream;
 import org.bson.Document;
 import org.junit.jupiter.api.Assumptions;
@@ -66,10 +68,7 @@ final class PasswordRotationIT {
 
   @Test
   void followsThePasswordFileOnMongo() throws Throwable {
-    Assumptions.assumeTrue(TestMongoServer.program().isPresent(), "needs mongod");
-    Path key = Files.writeString(folder.resolve("key"), "secretOfTheMembers");
-    Files.setPosixFilePermissions(key, PosixFilePermissions.fromString("rw-------"));
-    try (TestMongoServer server = new TestMongoServer("--auth", "--keyFile=" + key)) {
+    try (TestMongoServer server = mongoWithLogins()) {
       String url = server.url();
       command(url, "{createUser: 'app', pwd: 'old', roles: ['root']}");
 
@@ -80,40 +79,113 @@ final class PasswordRotationIT {
     }
   }
 
+  private TestMongoServer mongoWithLogins() throws IOException {
+    Assumptions.assumeTrue(TestMongoServer.program().isPresent(), "needs mongod");
+    Path key = Files.writeString(folder.resolve("key"), "secretOfTheMembers");
+    Files.setPosixFilePermissions(key, PosixFilePermissions.fromString("rw-------"));
+    return new TestMongoServer("--auth", "--keyFile=" + key);
+  }
+
   @Test
-  @Tag("long")
-  void failsFewLoginsWhileTheFileIsLate() throws Exception {
-    Path file = Files.writeString(folder.resolve("password"), "old");
+  void failsFewLoginsWhileTheFileIsLate() throws Throwable {
     try (TestPostgresServer server = TestPostgres.ownServer()) {
       TestPostgres.Database database = server.database();
       execute(database.connect(), "CREATE ROLE app SUPERUSER LOGIN PASSWORD 'old'");
-      List<String> flags =
-          List.of(
-              "--storage=" + database.jdbcUrl(),
-              "--storages-0-user=app",
-              "--storages-0-password-file=" + file);
-      try (TestServer node = TestServer.onStorages(flags)) {
-        TestQueue queue = node.queue(info -> info.setRequestedPartitions(4));
-        Traffic traffic = new Traffic(node.api(), queue, 4, Duration.ofSeconds(1)).start(1);
-        try {
-          traffic.awaitMore(ITEMS);
 
-          execute(database.connect(), "ALTER ROLE app PASSWORD 'new'");
-          execute(
-              database.connect(),
-              "SELECT pg_terminate_backend(pid) FROM pg_stat_activity WHERE usename = 'app'");
+      rotateLate(
+          database.jdbcUrl(),
+          8,
+          () -> {
+            execute(database.connect(), "ALTER ROLE app PASSWORD 'new'");
+            execute(
+                database.connect(),
+                "SELECT pg_terminate_backend(pid) FROM pg_stat_activity WHERE usename = 'app'");
+          },
+          () -> failedLogins(server));
+    }
+  }
 
-          await()
-              .during(Duration.ofSeconds(15))
-              .atMost(Duration.ofSeconds(45))
-              .untilAsserted(() -> assertThat(failedLogins(server)).isBetween(1L, 9L));
-          Files.writeString(file, "new");
-          traffic.awaitMore(ITEMS);
-        } finally {
-          traffic.stop();
-        }
-        traffic.assertNothingLost();
+  @ParameterizedTest
+  @EnumSource
+  void failsFewLoginsOnMysql(TestMysql.Kind kind) throws Throwable {
+    String count =
+        kind == TestMysql.Kind.MARIADB
+            ? "SHOW GLOBAL STATUS LIKE 'Access_denied_errors'"
+            : "SHOW GLOBAL STATUS LIKE 'Aborted_connects'";
+    try (TestMysqlServer server = TestMysql.ownServer(kind)) {
+      TestMysql.Database database = server.createDatabase();
+      execute(database.connect(), "CREATE USER app IDENTIFIED BY 'old'; GRANT ALL ON *.* TO app");
+
+      rotateLate(
+          database.url(),
+          8,
+          () -> {
+            execute(database.connect(), "ALTER USER app IDENTIFIED BY 'new'");
+            server.kill();
+            server.start();
+          },
+          () -> {
+            try (Connection connection = database.connect()) {
+              return Query.of(count).single(connection, row -> row.getLong(2));
+            }
+          });
+    }
+  }
+
+  @Test
+  void failsFewLoginsOnMongo() throws Throwable {
+    try (TestMongoServer server = mongoWithLogins()) {
+      String url = server.url();
+      command(url, "{createUser: 'app', pwd: 'old', roles: ['root']}");
+
+      rotateLate(
+          url,
+          16,
+          () -> {
+            command(url.replace("//", "//app:old@"), "{updateUser: 'app', pwd: 'new'}");
+            server.kill();
+            server.start();
+          },
+          () ->
+              Files.readAllLines(server.log()).stream()
+                  .filter(line -> line.contains("storedKey mismatch"))
+                  .count());
+    }
+  }
+
+  /// The outbox has no table, so it keeps logging in. There are two rounds of failed logins, and
+  /// the bound allows for logins that overlap in a round.
+  private void rotateLate(
+      String url, long failedMax, Executable lockOut, Callable<Long> failedLogins)
+      throws Throwable {
+    Path file = Files.writeString(folder.resolve("password"), "old");
+    List<String> flags =
+        List.of(
+            "--storage=" + url,
+            "--storages-0-user=app",
+            "--storages-0-password-file=" + file,
+            "--outboxes-0-url=" + url,
+            "--outboxes-0-user=app",
+            "--outboxes-0-password-file=" + file);
+    try (TestServer node = TestServer.onStorages(flags)) {
+      TestQueue queue = node.queue(info -> info.setRequestedPartitions(4).setLeaseTimeout("3s"));
+      Traffic traffic = new Traffic(node.api(), queue, 4, Duration.ofSeconds(1)).start(1);
+      try {
+        traffic.awaitMore(ITEMS);
+
+        lockOut.execute();
+
+        await()
+            .pollInterval(Duration.ofSeconds(1))
+            .during(Duration.ofSeconds(20))
+            .atMost(Duration.ofSeconds(60))
+            .untilAsserted(() -> assertThat(failedLogins.call()).isBetween(1L, failedMax));
+        Files.writeString(file, "new");
+        traffic.awaitMore(ITEMS);
+      } finally {
+        traffic.stop();
       }
+      traffic.assertNothingLost();
     }
   }
 
