@@ -76,10 +76,10 @@ export class Client {
   }
 
   /** @internal A client for a worker's own calls, which end when `signal` is aborted. It is not for producing. */
-  static forWorker(settings: Settings, signal: AbortSignal): Client {
+  static forWorker(settings: Settings, signal: AbortSignal, connection = new Connection(settings, signal)): Client {
     const client = new Client(settings.urls, { apiKey: settings.apiKey });
     client.#settings = settings;
-    client.#connection = new Connection(settings, signal);
+    client.#connection = connection;
     return client;
   }
 

@@ -15,8 +15,8 @@ const UNREACHABLE_MS = 5000;
 const BACKOFF_MS_MIN = 50;
 const BACKOFF_MS_MAX = 5000;
 const HARMLESS_CALL =
-  /\.(complete|retry|extend|split|parts|wait|cancel|signal|checkpoints?|pause|resume|stats|explain|info|list|find|overview|me)$|^(schedules|subscriptions)\.(put|delete)$|^queues\.put$|^push\.delete$/;
-const TIMED_CALL = /^queue\.(produce|complete|extend|release|split|cancel|signal|checkpoint)$/;
+  /\.(complete|retry|extend|split|parts|wait|cancel|signal|checkpoints?|checkpoint\.batch|pause|resume|stats|explain|info|list|find|overview|me)$|^(schedules|subscriptions)\.(put|delete)$|^queues\.put$|^push\.delete$/;
+const TIMED_CALL = /^queue\.(produce|complete|extend|release|split|cancel|signal|checkpoint(\.batch)?)$/;
 const TOO_LARGE = 413;
 const ADVICE: Record<string, string> = {
   UND_ERR_HEADERS_TIMEOUT: "; fetch waits for 5 minutes unless its dispatcher has a longer headersTimeout",

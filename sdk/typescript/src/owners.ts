@@ -7,7 +7,7 @@ const NODES_MAX = 256;
 const ID_CHARS_MAX = 64;
 const AVOID_MS = 1000;
 const AVOID_SILENT_MS = 30_000;
-const OWNER_CALL = /^queue\.(complete|retry|extend|release)$/;
+const OWNER_CALL = /^queue\.(complete|retry|extend|release|checkpoint\.batch)$/;
 const LEASE_CALL = /^queue\.(lease|next)$/;
 
 type Message = Readonly<Record<string, unknown>>;

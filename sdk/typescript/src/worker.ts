@@ -7,7 +7,7 @@ import type { Ending, Execution, ExecutionSettings, WorkerLinks } from "./execut
 import { isHandler, Router, type JobHandler, type JobHandlers, type Route } from "./handlers.js";
 import { addressOf, startProbes, type Address, type Probes } from "./health/probes.js";
 import { Health } from "./health/state.js";
-import { Cancelled, type CancelReason, type Item } from "./items.js";
+import type { CancelReason, Item } from "./items.js";
 import { aboutJob, logTo, type Log } from "./log.js";
 import { launch, type Send } from "./loop/launch.js";
 import type { Command, Death, Failure, Plan, Report, Result, Start, Warn } from "./loop/protocol.js";
@@ -17,6 +17,7 @@ import { processOptionsOf, type ProcessOptions } from "./processes/options.js";
 import { Pool } from "./processes/pool.js";
 import { IS_CHILD } from "./processes/protocol.js";
 import { onStopSignals } from "./signals.js";
+import { StepCalls } from "./step-calls.js";
 import { observe, type Operation } from "./telemetry.js";
 import { checkedMs, deferred, TIMER_MS_MAX, type Deferred } from "./time.js";
 import type { Carrier } from "./trace-context.js";
@@ -24,8 +25,6 @@ import { verbOf, type Counts } from "./verdicts.js";
 import { planOf, type WorkerOptions } from "./worker-options.js";
 
 const DECLARE_MS = 10_000;
-/** A step whose checkpoint is not stored runs again, so its call outlasts a failover even if the client's would not. */
-const CALL_MS_MIN = 60_000;
 
 /** A symbol cannot collide with the members of a user's subclass. */
 export const INTERNALS = Symbol("internals");
@@ -43,6 +42,7 @@ export interface Internals {
 
 interface Held {
   key: number;
+  partition: number;
   cancelled: boolean;
   settled: Deferred<void>;
   execution?: Execution;
@@ -55,7 +55,7 @@ export class Worker<T = unknown> {
   readonly [INTERNALS]: Internals;
   readonly #plan: Plan;
   readonly #options: WorkerOptions;
-  #client: Client | undefined;
+  #stepCalls: StepCalls | undefined;
   readonly #router: Router;
   readonly #log: Log;
   readonly #warn: Warn = (message, values) => this.#log("warn", message, values);
@@ -246,8 +246,15 @@ export class Worker<T = unknown> {
         return void this.#observe(operation, async () => {});
       }
       case "start": {
-        const { key } = report;
-        const held = { key, cancelled: false, settled: deferred(), execution: undefined, failure: undefined };
+        const { key, partition } = report;
+        const held = {
+          key,
+          partition,
+          cancelled: false,
+          settled: deferred(),
+          execution: undefined,
+          failure: undefined,
+        };
         this.#held[this.#slots.indexOf(key)] = held;
         this.#unstarted++;
         if (this.#pool) return void this.#work(report, held);
@@ -307,14 +314,8 @@ export class Worker<T = unknown> {
   }
 
   async #call<A>(key: number, name: string, fields: Readonly<Record<string, unknown>>): Promise<A> {
-    // A released item keeps its id, so a node could take this write for one of the item's next worker.
-    if (name === "queue.checkpoint" && !this.#find(key)) throw new Cancelled("lease-lost");
-    const { settings } = this.#plan;
-    this.#client ??= Client.forWorker(
-      { ...settings, timeoutMs: Math.max(settings.timeoutMs, CALL_MS_MIN) },
-      this.#closed.signal,
-    );
-    return this.#client.call(name, fields);
+    this.#stepCalls ??= new StepCalls(this.#plan.settings, this.#closed.signal);
+    return this.#stepCalls.call(name, fields, () => this.#find(key));
   }
 
   #observe<R>(operation: Operation, work: (trace: Carrier) => Promise<R>): Promise<R> {

@@ -523,6 +523,28 @@ calls:
       - 454 request timeout; the request was not finished in time, try again
       - '400 invalid storage id; ''<id>'': <ksuid text>'
       - $ref: '#/components/x-messages/partition'
+  /v1/queue.checkpoint.batch:
+    tag: queue
+    summary: Stores steps of several leased items of one partition.
+    description: |
+      Each entry succeeds or fails by itself, with the response or the error of `queue.checkpoint`. An entry also fails if it
+      names another queue, or if its response would be an earlier value of more than 64 KiB.
+    requests:
+      one-step: {"queue_name":"orders","partition":0,"items":[{"queue_name":"orders","id":"38j2WTwJsQKcKBGiDlBIgMHJnMb","name":"charge","value":"17"}]}
+    result: The result for each entry.
+    responses:
+      one-step: {"items":[{"checkpoint":{"name":"charge","value":"17","created":true}}]}
+    errors:
+      - $ref: '#/components/x-messages/transport'
+      - $ref: '#/components/x-messages/queueName'
+      - 400 queue.checkpoint.batch cannot be used; a node of the cluster is too old
+      - 400 partition is invalid; '<p>' is not a valid partition
+      - '400 request timeout is invalid; <go text> - expected format: 900ms, 5m or 15m'
+      - 400 request timeout is invalid; maximum timeout is '15m' but '<d>' was requested
+      - 400 request timeout is invalid; minimum timeout is '10ms' but '<d>' was requested
+      - 400 items is invalid; a batch must have 1 to 100 entries
+      - 454 request timeout; the request was not finished in time, try again
+      - $ref: '#/components/x-messages/partition'
   /v1/queue.signal:
     tag: queue
     summary: Stores a signal for an item, and wakes the item if it waits for that signal.

@@ -1379,6 +1379,22 @@ export interface QueueCheckpointRequest {
   finished?: boolean;
 }
 
+export interface QueueCheckpointBatchRequest {
+  queue_name?: string;
+  partition?: number;
+  request_timeout?: string;
+  items?: QueueCheckpointRequest[];
+}
+
+export interface QueueCheckpointBatchResponse {
+  items?: CheckpointResult[];
+}
+
+export interface CheckpointResult {
+  checkpoint?: Checkpoint;
+  error?: Reply;
+}
+
 export interface Checkpoint {
   name: string;
   value?: string;

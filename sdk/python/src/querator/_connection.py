@@ -54,6 +54,7 @@ _HARMLESS_VERBS = (
     "me",
 )
 _HARMLESS_CALLS = (
+    "queue.checkpoint.batch",
     "queues.put",
     "schedules.put",
     "schedules.delete",
@@ -68,6 +69,7 @@ _TIMED_CALLS = (
     "queue.release",
     "queue.split",
     "queue.checkpoint",
+    "queue.checkpoint.batch",
 )
 _CERTIFICATE_ERROR = re.compile(r"CERTIFICATE_VERIFY_FAILED|ALERT_\w*(CERTIFICATE|UNKNOWN_CA)")
 _encode = json.JSONEncoder(ensure_ascii=False, separators=(",", ":")).encode

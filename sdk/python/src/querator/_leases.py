@@ -16,6 +16,7 @@ from ._gathering import ITEMS_MAX
 from ._items import Cancelled, CancelReason, Item
 from ._log import warn
 from ._queue_limits import QueueLimits
+from ._step_batcher import StepBatcher
 from ._threads import post
 
 _INTERVAL_SECONDS_MIN = 0.05
@@ -90,6 +91,7 @@ class LeaseKeeper:
         self._queue = queue
         self._spawn = spawn
         self._limits = QueueLimits(connection)
+        self._steps = StepBatcher(connection)
         self._leases: set[Lease] = set()
         # One timer serves all leases, because most are dropped long before they are due.
         self._timer: asyncio.TimerHandle | None = None
@@ -149,8 +151,9 @@ class LeaseKeeper:
         fields = {"queue_name": self._queue, "id": item.id, **fields}
         call = Call(name, fields, persistent=True, partition=(self._queue, item.partition))
         call.is_wanted = lambda: lease in self._leases
+        repeat = self._steps.write if name == "queue.checkpoint" else self._connection.repeat
         try:
-            return await self._connection.repeat(call, max(give_up_at, lease.deadline), lease.patience)
+            return await repeat(call, max(give_up_at, lease.deadline), lease.patience)
         except QueratorError as error:
             if error.code == 400:
                 await self.ask([lease])

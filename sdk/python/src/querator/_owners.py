@@ -17,7 +17,7 @@ NODES_MAX = 256
 _ID_CHARS_MAX = 64
 _AVOID_SECONDS = 1.0
 _AVOID_SILENT_SECONDS = 30.0
-_OWNER_CALLS = ("queue.complete", "queue.retry", "queue.extend", "queue.release")
+_OWNER_CALLS = ("queue.complete", "queue.retry", "queue.extend", "queue.release", "queue.checkpoint.batch")
 _LEASE_CALLS = ("queue.lease", "queue.next")
 
 

@@ -81,8 +81,8 @@ public final class CallHandlers {
       return on(call, either(handler, part));
     }
 
-    /// Registers a call that writes to the catalogue, so that its outcome is unknown if the storage
-    /// fails.
+    /// Registers a call that writes to the catalogue, or reads after it has written, so that its
+    /// outcome is unknown if the storage fails.
     public <Q extends Message, A extends Message> Builder onChange(
         Call<Q, A> call, CallHandler<Q, A> handler) {
       return bind(call, handler, Outcome.UNKNOWN, null);

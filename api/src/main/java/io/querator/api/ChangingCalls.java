@@ -24,6 +24,7 @@ public final class ChangingCalls {
           Call.QUEUE_RELEASE,
           Call.QUEUE_SPLIT,
           Call.QUEUE_CHECKPOINT,
+          Call.QUEUE_CHECKPOINT_BATCH,
           Call.QUEUE_NEXT);
 
   private static final Set<String> PATHS =

@@ -83,6 +83,8 @@ public final class FeatureGate {
         search -> search.getState().equals("cancelled"));
     gate.addJobCalls();
     gate.addLoops();
+    gate.addCalls(
+        Release.V0_6, "queue.checkpoint.batch cannot be used", Call.QUEUE_CHECKPOINT_BATCH);
     for (Call<QueueInfo, ?> call : List.of(Call.QUEUES_CREATE, Call.QUEUES_UPDATE)) {
       gate.addQueueSettings(call, service.queues());
     }

@@ -29,6 +29,8 @@ import io.querator.client.message.Push;
 import io.querator.client.message.PushDeleteRequest;
 import io.querator.client.message.QueueCancelRequest;
 import io.querator.client.message.QueueCancelResponse;
+import io.querator.client.message.QueueCheckpointBatchRequest;
+import io.querator.client.message.QueueCheckpointBatchResponse;
 import io.querator.client.message.QueueCheckpointRequest;
 import io.querator.client.message.QueueCheckpointsRequest;
 import io.querator.client.message.QueueCheckpointsResponse;
@@ -241,6 +243,16 @@ public record Call<Q extends Message, A extends Message>(
           Checkpoint.getDefaultInstance(),
           Limits.CHECKPOINT_BODY,
           Repetition.HARMLESS);
+
+  public static final Call<QueueCheckpointBatchRequest, QueueCheckpointBatchResponse>
+      QUEUE_CHECKPOINT_BATCH =
+          new Call<>(
+              "/v1/queue.checkpoint.batch",
+              Permission.QUEUE_COMPLETE,
+              QueueCheckpointBatchRequest.getDefaultInstance(),
+              QueueCheckpointBatchResponse.getDefaultInstance(),
+              Limits.CHECKPOINT_BODY,
+              Repetition.HARMLESS);
 
   public static final Call<QueueSignalRequest, Checkpoint> QUEUE_SIGNAL =
       new Call<>(
@@ -671,6 +683,7 @@ public record Call<Q extends Message, A extends Message>(
           QUEUE_WAIT,
           QUEUE_CANCEL,
           QUEUE_CHECKPOINT,
+          QUEUE_CHECKPOINT_BATCH,
           QUEUE_SIGNAL,
           QUEUE_CHECKPOINTS,
           SUBSCRIPTIONS_PUT,

@@ -165,6 +165,9 @@ public final class Limits {
   /// The value of a step, or the state of a loop.
   public static final int STEP_BYTES_MAX = 1 << 20;
 
+  /// The most entries in one `queue.checkpoint.batch`.
+  public static final int CHECKPOINT_BATCH_MAX = 100;
+
   public static final int MEMO_BYTES_MAX = 4096;
   public static final int PROGRESS_BYTES_MAX = 256;
   public static final Duration KEEP_MAX = Duration.ofDays(3650);

@@ -2,6 +2,7 @@ package io.querator.client;
 
 import com.google.protobuf.Message;
 import io.querator.client.Endpoints.Endpoint;
+import io.querator.client.message.QueueCheckpointBatchRequest;
 import io.querator.client.message.QueueCompleteRequest;
 import io.querator.client.message.QueueExtendRequest;
 import io.querator.client.message.QueueLeaseResponse;
@@ -55,6 +56,9 @@ final class Owners {
     }
     if (request instanceof QueueExtendRequest extend) {
       return new Partition(extend.getQueueName(), extend.getPartition());
+    }
+    if (request instanceof QueueCheckpointBatchRequest batch) {
+      return new Partition(batch.getQueueName(), batch.getPartition());
     }
     if (request instanceof QueueReleaseRequest release) {
       return new Partition(release.getQueueName(), release.getPartition());

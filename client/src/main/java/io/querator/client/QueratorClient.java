@@ -31,6 +31,8 @@ import io.querator.client.message.PushDeleteRequest;
 import io.querator.client.message.QueueBacklog;
 import io.querator.client.message.QueueCancelRequest;
 import io.querator.client.message.QueueCancelResponse;
+import io.querator.client.message.QueueCheckpointBatchRequest;
+import io.querator.client.message.QueueCheckpointBatchResponse;
 import io.querator.client.message.QueueCheckpointRequest;
 import io.querator.client.message.QueueCheckpointsRequest;
 import io.querator.client.message.QueueCheckpointsResponse;
@@ -303,6 +305,16 @@ public final class QueratorClient implements AutoCloseable {
   public Checkpoint checkpoint(QueueCheckpointRequest request) {
     return timed(
         Call.QUEUE_CHECKPOINT,
+        request,
+        request.getRequestTimeout(),
+        (again, timeout) -> again.toBuilder().setRequestTimeout(timeout).build());
+  }
+
+  /// Stores steps of several leased items of one partition. An entry that fails is not retried, and
+  /// has its error in the response.
+  public QueueCheckpointBatchResponse checkpointBatch(QueueCheckpointBatchRequest request) {
+    return timed(
+        Call.QUEUE_CHECKPOINT_BATCH,
         request,
         request.getRequestTimeout(),
         (again, timeout) -> again.toBuilder().setRequestTimeout(timeout).build());

@@ -851,6 +851,59 @@ paths:
         - 454 request timeout; the request was not finished in time, try again
         - '400 invalid storage id; ''<id>'': <ksuid text>'
         - $ref: '#/components/x-messages/partition'
+  /v1/queue.checkpoint.batch:
+    post:
+      tags: [queue]
+      operationId: queueCheckpointBatch
+      summary: Stores steps of several leased items of one partition.
+      description: |
+        Each entry succeeds or fails by itself, with the response or the error of `queue.checkpoint`. An entry also fails if it
+        names another queue, or if its response would be an earlier value of more than 64 KiB.
+      x-body-max-bytes: 6400000
+      x-body-max-text: 6.1MiB
+      parameters:
+        - $ref: '#/components/parameters/Accept'
+      requestBody:
+        required: true
+        content:
+          application/json:
+            schema: {$ref: '#/components/schemas/QueueCheckpointBatchRequest'}
+            examples:
+              one-step:
+                value: {"queue_name": "orders", "partition": 0, "items": [{"queue_name": "orders", "id": "38j2WTwJsQKcKBGiDlBIgMHJnMb", "name": "charge", "value": "17"}]}
+          application/protobuf:
+            schema: {$ref: '#/components/schemas/Protobuf'}
+            x-protobuf-message: querator.QueueCheckpointBatchRequest
+      responses:
+        '200':
+          description: The result for each entry.
+          content:
+            application/json:
+              schema: {$ref: '#/components/schemas/QueueCheckpointBatchResponse'}
+              examples:
+                one-step:
+                  value: {"items": [{"checkpoint": {"name": "charge", "value": "17", "created": true}}]}
+            application/protobuf:
+              schema: {$ref: '#/components/schemas/Protobuf'}
+              x-protobuf-message: querator.QueueCheckpointBatchResponse
+        '400': {$ref: '#/components/responses/Refused'}
+        '401': {$ref: '#/components/responses/Unauthorized'}
+        '403': {$ref: '#/components/responses/Forbidden'}
+        '453': {$ref: '#/components/responses/Failed'}
+        '454': {$ref: '#/components/responses/Retry'}
+        '455': {$ref: '#/components/responses/NotUnderstood'}
+        '500': {$ref: '#/components/responses/InternalError'}
+      x-messages:
+        - $ref: '#/components/x-messages/transport'
+        - $ref: '#/components/x-messages/queueName'
+        - 400 queue.checkpoint.batch cannot be used; a node of the cluster is too old
+        - 400 partition is invalid; '<p>' is not a valid partition
+        - '400 request timeout is invalid; <go text> - expected format: 900ms, 5m or 15m'
+        - 400 request timeout is invalid; maximum timeout is '15m' but '<d>' was requested
+        - 400 request timeout is invalid; minimum timeout is '10ms' but '<d>' was requested
+        - 400 items is invalid; a batch must have 1 to 100 entries
+        - 454 request timeout; the request was not finished in time, try again
+        - $ref: '#/components/x-messages/partition'
   /v1/queue.signal:
     post:
       tags: [queue]
@@ -11143,6 +11196,72 @@ components:
           x-protobuf-name: finished
           x-protobuf-number: 302
           x-protobuf-type: bool
+    QueueCheckpointBatchRequest:
+      type: object
+      x-protobuf-message: querator.QueueCheckpointBatchRequest
+      additionalProperties: false
+      required: [queue_name, items]
+      properties:
+        queue_name:
+          description: The name of the queue.
+          type: string
+          x-protobuf-name: queueName
+          x-protobuf-number: 1
+          x-protobuf-type: string
+        partition:
+          description: The partition from which the items were leased.
+          type: integer
+          format: int32
+          minimum: 0
+          x-protobuf-name: partition
+          x-protobuf-number: 2
+          x-protobuf-type: int32
+        request_timeout:
+          description: How long the call may take. The timeouts of the entries are ignored.
+          type: string
+          format: go-duration
+          x-protobuf-name: requestTimeout
+          x-protobuf-number: 3
+          x-protobuf-type: string
+        items:
+          description: 1 to 100 requests of `queue.checkpoint` for this queue.
+          type: array
+          items: {$ref: '#/components/schemas/QueueCheckpointRequest'}
+          maxItems: 100
+          x-protobuf-name: items
+          x-protobuf-number: 4
+          x-protobuf-type: repeated querator.QueueCheckpointRequest
+    QueueCheckpointBatchResponse:
+      x-go-name: QueueCheckpointBatchResponseBody
+      type: object
+      x-protobuf-message: querator.QueueCheckpointBatchResponse
+      additionalProperties: false
+      properties:
+        items:
+          description: One result for each entry, in the order of the request.
+          type: array
+          items: {$ref: '#/components/schemas/CheckpointResult'}
+          x-protobuf-name: items
+          x-protobuf-number: 1
+          x-protobuf-type: repeated querator.CheckpointResult
+    CheckpointResult:
+      description: The response to one entry of a batch. It has exactly one of its fields.
+      type: object
+      x-protobuf-message: querator.CheckpointResult
+      additionalProperties: false
+      properties:
+        checkpoint:
+          description: The stored checkpoint.
+          $ref: '#/components/schemas/Checkpoint'
+          x-protobuf-name: checkpoint
+          x-protobuf-number: 1
+          x-protobuf-type: querator.Checkpoint
+        error:
+          description: Why the entry has failed.
+          $ref: '#/components/schemas/Reply'
+          x-protobuf-name: error
+          x-protobuf-number: 2
+          x-protobuf-type: querator.Reply
     Checkpoint:
       description: 'A named value of an item: the outcome of a step, the state of a loop, or a signal.'
       type: object

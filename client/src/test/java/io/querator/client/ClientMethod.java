@@ -13,6 +13,7 @@ import io.querator.client.message.AccessMeResponse;
 import io.querator.client.message.AccessOverviewRequest;
 import io.querator.client.message.AccessOverviewResponse;
 import io.querator.client.message.Checkpoint;
+import io.querator.client.message.CheckpointResult;
 import io.querator.client.message.ClusterNodeRequest;
 import io.querator.client.message.DeadOverviewRequest;
 import io.querator.client.message.DeadOverviewResponse;
@@ -32,6 +33,8 @@ import io.querator.client.message.Push;
 import io.querator.client.message.PushDeleteRequest;
 import io.querator.client.message.QueueCancelRequest;
 import io.querator.client.message.QueueCancelResponse;
+import io.querator.client.message.QueueCheckpointBatchRequest;
+import io.querator.client.message.QueueCheckpointBatchResponse;
 import io.querator.client.message.QueueCheckpointRequest;
 import io.querator.client.message.QueueCheckpointsRequest;
 import io.querator.client.message.QueueCheckpointsResponse;
@@ -198,6 +201,13 @@ record ClientMethod<Q extends Message>(
             QueueCheckpointRequest.newBuilder().setQueueName("q").build(),
             Checkpoint.newBuilder().setName("n").build(),
             QueratorClient::checkpoint),
+        new ClientMethod<>(
+            Call.QUEUE_CHECKPOINT_BATCH,
+            QueueCheckpointBatchRequest.newBuilder().setQueueName("q").build(),
+            QueueCheckpointBatchResponse.newBuilder()
+                .addItems(CheckpointResult.getDefaultInstance())
+                .build(),
+            QueratorClient::checkpointBatch),
         new ClientMethod<>(
             Call.QUEUE_SIGNAL,
             QueueSignalRequest.newBuilder().setQueueName("q").build(),

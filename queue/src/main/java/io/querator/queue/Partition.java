@@ -16,6 +16,8 @@ import io.querator.storage.PartitionKey;
 import io.querator.storage.PartitionStore;
 import io.querator.storage.alarm.LimitedWait;
 import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
@@ -270,9 +272,32 @@ public final class Partition {
   public <R> Outcome<R> call(Command<R> command, long deadline, BooleanSupplier givesUp) {
     Submission<R> submission = new Submission<>(command, deadline);
     Outcome<R> refused = offer(submission);
-    if (refused != null) {
-      return refused;
+    return refused != null ? refused : outcomeOf(submission, givesUp, MARGIN_MICROS);
+  }
+
+  /// Like [#call(Command, long)] for each command. They share a turn if they fit into one.
+  public <R> List<Outcome<R>> callEach(List<Command<R>> commands, long deadline) {
+    List<Submission<R>> submissions =
+        commands.stream().map(command -> new Submission<>(command, deadline)).toList();
+    mailbox.together(() -> submissions.forEach(this::offerOrRefuse));
+    List<Outcome<R>> outcomes = new ArrayList<>(submissions.size());
+    for (Submission<R> submission : submissions) {
+      long margin = MARGIN_MICROS + Math.min(0, remaining(deadline));
+      outcomes.add(outcomeOf(submission, () -> false, margin));
     }
+    return outcomes;
+  }
+
+  private <R> void offerOrRefuse(Submission<R> submission) {
+    Outcome<R> refused = offer(submission);
+    if (refused != null) {
+      submission.outcome.complete(refused);
+    }
+  }
+
+  private <R> Outcome<R> outcomeOf(
+      Submission<R> submission, BooleanSupplier givesUp, long marginMicros) {
+    long deadline = submission.deadline;
     long wait = remaining(deadline);
     LimitedWait<Outcome<R>> waiting = new LimitedWait<>(submission.outcome);
     Outcome<R> outcome = waiting.await(Math.min(wait, LOOK_MICROS));
@@ -287,7 +312,7 @@ public final class Partition {
       return new NotExecuted<>(Reason.TIMEOUT);
     }
     if (outcome == null) {
-      outcome = waiting.await(MARGIN_MICROS);
+      outcome = waiting.await(marginMicros);
     }
     return outcome == null ? new Outcome.Unknown<>(true) : outcome;
   }

@@ -8,6 +8,7 @@ import io.querator.queue.LeaseCommand.Next;
 import io.querator.queue.Outcome;
 import io.querator.queue.Outcome.NotExecuted;
 import io.querator.queue.Outcome.Reason;
+import io.querator.queue.Partition;
 import io.querator.queue.Produced;
 import io.querator.queue.QueueSettings;
 import io.querator.queue.budget.Account;
@@ -402,6 +403,15 @@ public final class ServedQueue {
   public <R> Outcome<R> call(PartitionSlot slot, Command<R> command, long deadline) {
     Reason reason = closed;
     return reason != null ? new NotExecuted<>(reason) : slot.call(command, deadline);
+  }
+
+  /// Executes independent commands in `slot`, so that they can share a commit.
+  public <R> List<Outcome<R>> callEach(
+      PartitionSlot slot, List<Command<R>> commands, long deadline) {
+    Partition open = closed == null ? slot.partition(deadline) : null;
+    return open != null
+        ? open.callEach(commands, deadline)
+        : commands.stream().map(command -> call(slot, command, deadline)).toList();
   }
 
   private static <T> T counted(AtomicInteger gauge, Supplier<T> call) {

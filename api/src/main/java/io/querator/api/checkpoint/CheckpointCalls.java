@@ -16,6 +16,9 @@ public final class CheckpointCalls {
     ListCheckpointsHandler list = new ListCheckpointsHandler(service, routes);
     calls
         .on(Call.QUEUE_CHECKPOINT, checkpoint, checkpoint.part())
+        .onChange(
+            Call.QUEUE_CHECKPOINT_BATCH,
+            new CheckpointBatchHandler(service, checkpoint).onOwner(routes))
         .on(Call.QUEUE_SIGNAL, signal, signal.part())
         .on(Call.QUEUE_CHECKPOINTS, list, list.part());
   }

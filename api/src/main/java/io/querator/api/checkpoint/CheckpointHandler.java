@@ -5,6 +5,7 @@ import io.querator.api.CallMemory;
 import io.querator.api.MovedException;
 import io.querator.api.QueueLookup;
 import io.querator.api.Refusals;
+import io.querator.api.ReplyException;
 import io.querator.api.RequestContext;
 import io.querator.api.field.CheckpointFields;
 import io.querator.api.field.Deadlines;
@@ -17,11 +18,13 @@ import io.querator.api.work.RefusedIds;
 import io.querator.client.Call;
 import io.querator.client.message.Checkpoint;
 import io.querator.client.message.QueueCheckpointRequest;
+import io.querator.queue.Command;
 import io.querator.queue.ItemId;
 import io.querator.queue.JobCommand;
 import io.querator.queue.Outcome;
 import io.querator.queue.Partition;
 import io.querator.queue.budget.MemoryPool;
+import io.querator.queue.budget.Reservation;
 import io.querator.queue.checkpoint.CheckpointReader;
 import io.querator.queue.checkpoint.CheckpointRequest;
 import io.querator.queue.checkpoint.WriteResult;
@@ -45,6 +48,9 @@ final class CheckpointHandler implements CallHandler<QueueCheckpointRequest, Che
   private final Deadlines deadlines;
   private final RecentGiveBacks giveBacks;
   private final PartitionCall<QueueCheckpointRequest, Checkpoint> partition;
+
+  /// The partition on this node that a call writes to.
+  record Target(ServedQueue queue, PartitionSlot slot, RequestContext context, long deadline) {}
 
   CheckpointHandler(NodeService service, Routes routes, RecentGiveBacks giveBacks) {
     this.giveBacks = giveBacks;
@@ -84,38 +90,53 @@ final class CheckpointHandler implements CallHandler<QueueCheckpointRequest, Che
       QueueCheckpointRequest request,
       RequestContext context) {
     long deadline = deadlines.of(context, RequestTimeout.ofWorker(request.getRequestTimeout()));
+    var target = new Target(queue, slot, context, deadline);
+    Outcome<WriteResult> outcome = queue.call(slot, command(target, request), deadline);
+    return response(target, request, Refusals.value(slot.index(), outcome));
+  }
+
+  /// Returns the command for a request whose fields are valid, if its job may use checkpoints.
+  Command<WriteResult> command(Target target, QueueCheckpointRequest request) {
     ItemId id = ItemSearches.id(request.getId());
-    new CheckpointUse(service).check(queue, slot, request.getId(), deadline);
+    new CheckpointUse(service)
+        .check(target.queue(), target.slot(), request.getId(), target.deadline());
     var checkpoint =
         new CheckpointRecord(kind(request), request.getName(), request.getValue(), 0)
             .with(new Round(request.getLoop(), request.getRound(), request.getFinished()));
     OptionalInt releases =
         request.hasReleases() ? OptionalInt.of(request.getReleases()) : OptionalInt.empty();
-    var command =
-        new JobCommand.Checkpoints<>(
-            new CheckpointRequest.Write(id, releases, checkpoint, request.getReplace()));
-    WriteResult result = Refusals.value(slot.index(), queue.call(slot, command, deadline));
+    return new JobCommand.Checkpoints<>(
+        new CheckpointRequest.Write(id, releases, checkpoint, request.getReplace()));
+  }
+
+  /// Returns the stored checkpoint, or throws the error for a write that was refused.
+  Checkpoint response(Target target, QueueCheckpointRequest request, WriteResult result) {
+    Reservation memory = queues.memory(target.queue(), target.context());
     if (result instanceof WriteResult.Stored(var earlier, _) && earlier.omitted() != null) {
-      CallMemory.reserve(queues.memory(queue, context), MemoryPool.costOf(earlier.valueBytes()));
-      return CheckpointMessages.of(withValue(earlier, slot, deadline)).build();
+      CallMemory.reserve(memory, MemoryPool.costOf(earlier.valueBytes()));
+      return CheckpointMessages.of(withValue(earlier, target.slot(), target.deadline())).build();
     }
-    var refused = new RefusedIds.Request(queue, slot, "checkpointed", deadline);
     Checkpoint stored =
-        CheckpointMessages.of(result, queues.memory(queue, context))
-            .orElseThrow(() -> new RefusedIds(service.items()).explain(refused, List.of(id)));
+        CheckpointMessages.of(result, memory).orElseThrow(() -> notLeased(target, request.getId()));
     if (request.getReplace()) {
       SdkRecord.of(stored)
-          .ifPresent(
-              record -> giveBacks.add(slot.key(), record, () -> origin(queue, slot, id, deadline)));
+          .ifPresent(record ->
+              giveBacks.add(target.slot().key(), record, () -> origin(target, request.getId())));
     }
     return stored;
   }
 
+  private ReplyException notLeased(Target target, String id) {
+    var refused =
+        new RefusedIds.Request(target.queue(), target.slot(), "checkpointed", target.deadline());
+    return new RefusedIds(service.items()).explain(refused, List.of(ItemSearches.id(id)));
+  }
+
   /// Returns empty if the lease has just ended, or if the partition does not answer.
-  private static Optional<String> origin(
-      ServedQueue queue, PartitionSlot slot, ItemId leased, long deadline) {
-    var command = new JobCommand.Checkpoints<>(new CheckpointRequest.IndexOfLeased(leased));
-    return queue.call(slot, command, deadline)
+  private static Optional<String> origin(Target target, String leased) {
+    var command =
+        new JobCommand.Checkpoints<>(new CheckpointRequest.IndexOfLeased(ItemSearches.id(leased)));
+    return target.queue().call(target.slot(), command, target.deadline())
             instanceof Outcome.Done<Optional<CheckpointIndex>>(var index)
         ? index.map(CheckpointIndex::origin)
         : Optional.empty();

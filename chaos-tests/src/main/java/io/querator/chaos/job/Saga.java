@@ -15,6 +15,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.Callable;
 import java.util.concurrent.FutureTask;
+import java.util.stream.Stream;
 
 /// One attempt of a saga, which reserves an order, waits for its approval, and then charges or
 /// releases it. Each run of a step is in the worker's file before its checkpoint is sent.
@@ -94,18 +95,27 @@ final class Saga {
   }
 
   private void ship() throws Exception {
-    FutureTask<Boolean> invoice =
-        new FutureTask<>(() -> {
-          step("invoice");
-          return true;
-        });
-    Thread.startVirtualThread(invoice);
+    // These steps end together, so the worker stores most of them in batches.
+    List<FutureTask<Boolean>> others =
+        Stream.of("invoice", "label", "insure", "weigh", "notify").map(this::startStep).toList();
     step("pack");
-    invoice.get();
+    for (FutureTask<Boolean> other : others) {
+      other.get();
+    }
     List<NewItem> parcels = List.of(NewItem.text("box").kind(PARCEL));
     read("ship", item.gather("ship", parcels, String.class, _ -> work("ship", false)));
     item.pause("cooling-off", COOLING_OFF);
     step("survey");
+  }
+
+  private FutureTask<Boolean> startStep(String name) {
+    FutureTask<Boolean> task =
+        new FutureTask<>(() -> {
+          step(name);
+          return true;
+        });
+    Thread.startVirtualThread(task);
+    return task;
   }
 
   private void step(String name) throws Exception {

@@ -129,7 +129,8 @@ final class Hand {
                   queue,
                   id,
                   leased.getReleases(),
-                  queues.of(queue).times()));
+                  queues.of(queue).times(),
+                  queues.of(queue).steps().of(answer.getPartition())));
       item.outputs().onProgress(() -> mailbox.post(() -> {}));
       Held held = new Held(item, delivery);
       held.leased(mailbox.now(), leased.getLeaseLeft());

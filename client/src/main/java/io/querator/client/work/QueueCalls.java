@@ -24,7 +24,11 @@ import java.util.Set;
 /// The calls of a worker, with their spans. Each blocks, and throws [QueratorException] if it
 /// fails.
 record QueueCalls(
-    QueratorClient client, Telemetry telemetry, String queue, QueueTimes.Cache times) {
+    QueratorClient client,
+    Telemetry telemetry,
+    String queue,
+    QueueTimes.Cache times,
+    StepBatcher steps) {
   /// The ids of the items whose outcomes a node has not applied.
   ///
   /// @param gone the items that were no longer leased

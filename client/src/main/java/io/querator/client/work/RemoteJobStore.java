@@ -18,7 +18,12 @@ import java.util.List;
 ///
 /// @param releases see [Item#releases]
 record RemoteJobStore(
-    QueratorClient client, String queue, String id, int releases, QueueTimes.Cache cache)
+    QueratorClient client,
+    String queue,
+    String id,
+    int releases,
+    QueueTimes.Cache cache,
+    StepBatcher.Lane steps)
     implements JobStore {
   /// Short enough to try another node soon if one hangs.
   private static final String WRITE_TIMEOUT = "10s";
@@ -70,7 +75,7 @@ record RemoteJobStore(
       throw new IllegalStateException(
           "the checkpoint cannot be stored, because the client is closed");
     }
-    return client.checkpoint(
+    return steps.write(
         request.toBuilder()
             .setQueueName(queue)
             .setId(id)

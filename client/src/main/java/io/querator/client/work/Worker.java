@@ -581,7 +581,12 @@ public final class Worker implements AutoCloseable {
         Telemetry telemetry = new Telemetry(chosen, client.settings(), queue, linkTraces);
         QueueInfo assumed = declared.getOrDefault(queue, QueueTimes.ASSUMED);
         calls.add(
-            new QueueCalls(client, telemetry, queue, new QueueTimes.Cache(client, queue, assumed)));
+            new QueueCalls(
+                client,
+                telemetry,
+                queue,
+                new QueueTimes.Cache(client, queue, assumed),
+                new StepBatcher(client)));
       }
       return new Worker(
           new Queues(calls),

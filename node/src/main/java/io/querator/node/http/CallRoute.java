@@ -42,6 +42,7 @@ final class CallRoute<Q extends Message, A extends Message> {
           Call.QUEUE_RETRY.path(),
           Call.QUEUE_EXTEND.path(),
           Call.QUEUE_RELEASE.path(),
+          Call.QUEUE_CHECKPOINT_BATCH.path(),
           Call.QUEUE_NEXT.path());
 
   /// These calls were added after the published API but reuse its messages. No old client makes

@@ -66,6 +66,7 @@ class AuditLogTest {
             "queue.next",
             "queue.split",
             "queue.checkpoint",
+            "queue.checkpoint.batch",
             "queue.checkpoints",
             "queue.parts",
             "queue.wait",

@@ -54,7 +54,7 @@ class CallPermissionsTest {
           "queue.create",
           "queues.put queues.plan",
           "queue.complete",
-          "queue.extend queue.release queue.next queue.split queue.checkpoint",
+          "queue.extend queue.release queue.next queue.split queue.checkpoint queue.checkpoint.batch",
           "queue.lease",
           "queue.parts subscriptions.put queue.checkpoints",
           "queue.produce",

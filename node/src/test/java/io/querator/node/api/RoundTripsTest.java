@@ -55,6 +55,19 @@ class RoundTripsTest {
   }
 
   @Test
+  void theStepsOfABatchShareOneCommit() {
+    String entry = "{'queue_name':'q','id':'%s','name':'a'}";
+    assertCalls(
+        () -> {
+          List<String> entries =
+              Stream.generate(this::running).limit(10).map(entry::formatted).toList();
+          call("queue.checkpoint.batch", "'items':" + entries);
+          return List.copyOf(calls);
+        },
+        "commit");
+  }
+
+  @Test
   void aNewJobReachesAWaitingWorkerInOneCommit() {
     assertCalls(
         () -> {

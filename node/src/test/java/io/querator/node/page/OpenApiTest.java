@@ -273,6 +273,7 @@ class OpenApiTest {
                 Map.entry("Subscription.name", Limits.QUEUE_NAME_BYTES_MAX),
                 Map.entry("QueuePartsRequest.limit", 1_000),
                 Map.entry("QueueCancelRequest.ids", Cancellation.IDS_MAX),
+                Map.entry("QueueCheckpointBatchRequest.items", Limits.CHECKPOINT_BATCH_MAX),
                 Map.entry("QueueCancelRequest.reason", CancelHandler.REASON_BYTES_MAX),
                 Map.entry("Push.url", PushUrl.BYTES_MAX),
                 Map.entry("Push.prefixes", PushChecks.PREFIXES_MAX),

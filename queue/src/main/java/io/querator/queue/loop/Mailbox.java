@@ -91,6 +91,17 @@ public final class Mailbox {
     }
   }
 
+  /// Runs `offers`, which must not block. The loop takes none of their commands until all are
+  /// added.
+  public void together(Runnable offers) {
+    lock.lock();
+    try {
+      offers.run();
+    } finally {
+      lock.unlock();
+    }
+  }
+
   /// Withdraws a command and drops its items, whose memory the caller is about to release.
   ///
   /// @return false if the loop has already taken the command

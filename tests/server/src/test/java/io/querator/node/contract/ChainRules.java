@@ -35,6 +35,7 @@ record ChainRules(String keeping, String topic, String grouped, CheckpointRules 
     return List.of(
         split(contract),
         checkpoints.checkpoint(contract),
+        checkpoints.batch(contract),
         checkpoints.signal(contract),
         checkpoints.list(contract),
         parts(contract),

@@ -52,6 +52,19 @@ record CheckpointRules(String queue, String ended, String leased, String waiting
         .build();
   }
 
+  Rules batch(Contract contract) {
+    String entry = "{'queue_name':'%s','id':'%s','name':'a'}".formatted(queue, leased);
+    String fields = "'queue_name':'%s','partition':0,'items':[%s]".formatted(queue, entry);
+    Rules.Builder rules = Contract.partition(contract.onQueue(Call.QUEUE_CHECKPOINT_BATCH, fields));
+    Contract.workerTimeout(rules);
+    return rules
+        .refuses(
+            "items is invalid; a batch must have 1 to 100 entries",
+            "{'items':null}",
+            "{'items':" + Collections.nCopies(101, entry) + "}")
+        .build();
+  }
+
   Rules signal(Contract contract) {
     Rules.Builder rules = on(contract, Call.QUEUE_SIGNAL, ",'name':'a'");
     Contract.workerTimeout(rules);

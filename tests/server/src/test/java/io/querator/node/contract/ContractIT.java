@@ -319,6 +319,7 @@ class ContractIT {
           "value is invalid; cannot be greater than '65536' bytes; a node of the cluster is too old",
           "name is invalid; an item cannot have more than '64' unfinished loops",
           "queue.checkpoint cannot be used; a node of the cluster is too old",
+          "queue.checkpoint.batch cannot be used; a node of the cluster is too old",
           "queue.cancel cannot be used; a node of the cluster is too old",
           "<field> cannot be used; a node of the cluster is too old",
           "queue.signal cannot be used; a node of the cluster is too old",

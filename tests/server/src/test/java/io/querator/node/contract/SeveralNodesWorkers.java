@@ -5,6 +5,7 @@ import static org.awaitility.Awaitility.await;
 
 import io.querator.client.Call;
 import io.querator.client.QueratorClient;
+import io.querator.client.message.QueueCheckpointBatchRequest;
 import io.querator.client.message.QueueExtendRequest;
 import io.querator.client.message.QueueItem;
 import io.querator.client.message.QueueLeaseResponse;
@@ -65,6 +66,32 @@ abstract class SeveralNodesWorkers extends SeveralNodes {
     assertThat(none.getItemsList()).isEmpty();
     assertThat(none.getLostList()).isEmpty();
     assertThat(queue.total()).isZero();
+  }
+
+  @Test
+  void storesABatchOfStepsThroughAnyNode() {
+    TestQueue queue =
+        TestQueue.create(
+            cluster.api("a"),
+            TestServer.freshName(),
+            info -> info.setRequestedPartitions(PARTITIONS).setKeep("1h"));
+    queue.produce("job");
+    QueueLeaseResponse leased = queue.lease(1);
+
+    for (String node : NODES) {
+      var batch =
+          QueueCheckpointBatchRequest.newBuilder()
+              .setQueueName(queue.name())
+              .setPartition(leased.getPartition());
+      for (String id : List.of(Contract.FOREIGN_ID, leased.getItems(0).getId())) {
+        batch.addItemsBuilder().setQueueName(queue.name()).setId(id).setName(node).setRound(1);
+      }
+      var results = cluster.api(node).all(Call.QUEUE_CHECKPOINT_BATCH, batch);
+
+      assertThat(results.getItems(0).getError().getDetailsMap())
+          .containsEntry("ids", Contract.FOREIGN_ID);
+      assertThat(results.getItems(1).getCheckpoint().getRound()).isEqualTo(1);
+    }
   }
 
   @Test
