@@ -3,6 +3,7 @@ package io.querator.api.checkpoint;
 import io.querator.api.CallHandler;
 import io.querator.api.QueueLookup;
 import io.querator.api.Refusals;
+import io.querator.api.ReplyException;
 import io.querator.api.RequestContext;
 import io.querator.api.field.AliasFields;
 import io.querator.api.field.CheckpointFields;
@@ -12,6 +13,7 @@ import io.querator.api.item.ItemSearches;
 import io.querator.api.job.CheckpointUse;
 import io.querator.api.job.JobRoutes;
 import io.querator.api.route.PartitionCall;
+import io.querator.api.route.PartitionHandler;
 import io.querator.api.route.Routes;
 import io.querator.client.Call;
 import io.querator.client.message.Checkpoint;
@@ -29,6 +31,8 @@ import io.querator.storage.state.checkpoint.CheckpointRecord;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 
 /// Handles `queue.signal`.
 final class SignalHandler implements CallHandler<QueueSignalRequest, Checkpoint> {
@@ -43,7 +47,7 @@ final class SignalHandler implements CallHandler<QueueSignalRequest, Checkpoint>
     queues = new QueueLookup(service);
     deadlines = new Deadlines(service.clock());
     partition =
-        routes.onPartitions(Call.QUEUE_SIGNAL, QueueSignalRequest::getQueueName, this::handleIn);
+        routes.onPartitions(Call.QUEUE_SIGNAL, QueueSignalRequest::getQueueName, startingAt(null));
   }
 
   /// The part that the owner of the job's partition executes.
@@ -58,10 +62,18 @@ final class SignalHandler implements CallHandler<QueueSignalRequest, Checkpoint>
     CheckpointFields.check(request);
     JobRoutes jobs = new JobRoutes(service);
     if (request.getAlias().isEmpty()) {
-      PartitionSlot slot =
-          jobs.partitionOf(queue, ItemSearches.id(request.getId()), context, timeout)
-              .orElseThrow(() ->
-                  CheckpointUse.orKeepsNothing(queue, CheckpointMessages.missing(request.getId())));
+      ItemId id = ItemSearches.id(request.getId());
+      Supplier<ReplyException> missing =
+          () -> CheckpointUse.orKeepsNothing(queue, CheckpointMessages.missing(request.getId()));
+      if (jobs.needsLookup(queue)) {
+        Job job =
+            Optional.ofNullable(jobs.locate(queue, List.of(id), context, timeout).get(id))
+                .orElseThrow(missing);
+        return partition
+            .locallyWith(startingAt(job))
+            .on(queue, job.slot(), request, context, timeout);
+      }
+      PartitionSlot slot = jobs.partitionOf(queue, id, context, timeout).orElseThrow(missing);
       return partition.on(queue, slot, request, context, timeout);
     }
     AliasFields.checkLookup(request.getId(), request.getAlias());
@@ -71,12 +83,21 @@ final class SignalHandler implements CallHandler<QueueSignalRequest, Checkpoint>
             .orElseThrow(() -> CheckpointUse.orKeepsNothing(queue, Refusals.invalid(unknown)));
     QueueSignalRequest byOrigin =
         request.toBuilder().clearAlias().setId(job.origin().toString()).build();
-    return partition.on(queue, job.slot(), byOrigin, context, timeout);
+    return partition.locallyWith(startingAt(job)).on(queue, job.slot(), byOrigin, context, timeout);
+  }
+
+  /// @param found the result of an earlier lookup, which saves the first lookup in the partition
+  private PartitionHandler<QueueSignalRequest, Checkpoint> startingAt(@Nullable Job found) {
+    return (queue, slot, request, context) -> handleIn(queue, slot, request, context, found);
   }
 
   /// Follows the job if it moves between the lookup and the write, until the deadline.
   private Checkpoint handleIn(
-      ServedQueue queue, PartitionSlot slot, QueueSignalRequest request, RequestContext context) {
+      ServedQueue queue,
+      PartitionSlot slot,
+      QueueSignalRequest request,
+      RequestContext context,
+      @Nullable Job found) {
     long deadline = deadlines.of(context, RequestTimeout.ofWorker(request.getRequestTimeout()));
     var signal =
         new CheckpointRecord(
@@ -86,7 +107,10 @@ final class SignalHandler implements CallHandler<QueueSignalRequest, Checkpoint>
     new CheckpointUse(service).check(queue, slot, request.getId(), deadline);
     ItemId refused = null;
     while (true) {
-      Job job = JobRoutes.value(slot.index(), jobs.locate(List.of(id))).get(id);
+      Job job =
+          found != null && refused == null
+              ? found
+              : JobRoutes.value(slot.index(), jobs.locate(List.of(id))).get(id);
       if (job == null) {
         throw CheckpointMessages.missing(request.getId());
       }

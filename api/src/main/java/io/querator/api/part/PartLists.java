@@ -18,6 +18,7 @@ import io.querator.queue.budget.Reservation;
 import io.querator.queue.chain.ChainReader;
 import io.querator.queue.suspend.Suspension;
 import io.querator.service.ServedQueue;
+import io.querator.service.browse.ItemReader;
 import io.querator.service.browse.ListedItem;
 import io.querator.service.join.JoinDiagnosis;
 import io.querator.service.join.JoinSurvey;
@@ -51,6 +52,7 @@ record PartLists(QueueLookup queues, Deadlines deadlines)
       ServedQueue queue, PartitionSlot slot, QueuePartsRequest request, RequestContext context) {
     ItemId id = ItemSearches.id(request.getId());
     long deadline = deadlines.of(context, ItemSearches.TIMEOUT);
+    ItemReader items = queues.reader(queue, context);
     ListedItem item =
         JobRoutes.value(
                 slot.index(),
@@ -58,7 +60,7 @@ record PartLists(QueueLookup queues, Deadlines deadlines)
                     .service()
                     .jobs()
                     .in(queue, slot, deadline)
-                    .read(id, queues.reader(queue, context)))
+                    .read(id, PartsHandler.searches(request) ? items : items.withoutDetails()))
             .orElseThrow(() -> PartsHandler.missing(id));
     Partition open = slot.partition(deadline);
     if (open == null) {

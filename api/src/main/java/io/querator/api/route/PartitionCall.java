@@ -56,6 +56,12 @@ public final class PartitionCall<Q extends Message, A extends Message>
     this.handler = handler;
   }
 
+  /// Returns the same call with another handler for a partition on this node, which can use what
+  /// the caller already knows.
+  public PartitionCall<Q, A> locallyWith(PartitionHandler<Q, A> local) {
+    return new PartitionCall<>(routes, call, queueName, local);
+  }
+
   /// Executes the part that another node has forwarded.
   @Override
   public A handle(Q request, RequestContext context) {

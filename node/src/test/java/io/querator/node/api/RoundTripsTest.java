@@ -110,6 +110,46 @@ class RoundTripsTest {
   }
 
   @Test
+  void aSignalByAliasLooksItsJobUpOnce() {
+    assertCalls(
+        () -> {
+          String alias = "'alias':'" + UUID.randomUUID() + "'";
+          call("queue.produce", "'request_timeout':'1m','items':[{" + alias + "}]");
+          lease();
+          return call("queue.signal", alias + ",'name':'go'");
+        },
+        "keysBetween",
+        "heads",
+        "extras",
+        "commit");
+  }
+
+  @Test
+  void aSignalInAQueueWithSeveralPartitionsLooksItsJobUpOnce() {
+    call("queues.put", "'requested_partitions':2");
+    assertThat(requireNonNull(node.service().queues().find("q")).partitions()).hasSize(2);
+
+    assertCalls(() -> signal(running()), "heads", "extras", "commit");
+  }
+
+  @Test
+  void thePartsOfAJoinTakeFourReads() {
+    call("queue.split", "'id':'" + running() + "','parts':[{}]");
+    call("queue.complete", "'request_timeout':'1m','ids':['" + lease() + "']");
+    String parent = lease();
+
+    assertCalls(
+        () -> {
+          call("queue.parts", "'id':'" + parent + "'");
+          return List.copyOf(calls);
+        },
+        "items",
+        "keys",
+        "due",
+        "items");
+  }
+
+  @Test
   void aCancelOfARunningJobIsOneReadAndACommit() {
     assertCalls(() -> cancel(running()), "extras", "commit");
   }

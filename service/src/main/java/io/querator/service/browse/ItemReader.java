@@ -67,22 +67,31 @@ public final class ItemReader {
   private final NodeClock clock;
   private final MemoryPool pool;
   private final @Nullable Reservation callers;
+  private final boolean readsDetails;
 
   /// @param clock the clock that deadlines refer to
   public ItemReader(NodeClock clock, MemoryPool pool) {
-    this(clock, pool, null);
+    this(clock, pool, null, true);
   }
 
-  private ItemReader(NodeClock clock, MemoryPool pool, @Nullable Reservation callers) {
+  private ItemReader(
+      NodeClock clock, MemoryPool pool, @Nullable Reservation callers, boolean readsDetails) {
     this.clock = clock;
     this.pool = pool;
     this.callers = callers;
+    this.readsDetails = readsDetails;
   }
 
   /// Returns a reader for one call, which reserves in `memory`. An item that it finds stays
   /// reserved there, and a page of a listing is released when the sink has seen it.
   public ItemReader keepingIn(Reservation memory) {
-    return new ItemReader(clock, pool, memory);
+    return new ItemReader(clock, pool, memory, readsDetails);
+  }
+
+  /// Returns a reader whose [#find] saves up to three queries. Its items may have outdated counts
+  /// of parts, an outdated expiry, and no flag for checkpoints.
+  public ItemReader withoutDetails() {
+    return new ItemReader(clock, pool, callers, false);
   }
 
   /// Which items are listed.
@@ -200,7 +209,7 @@ public final class ItemReader {
         .forEach(row -> found.put(row.position(), row));
     List<StoredItem> rows =
         heads.stream().flatMap(head -> Stream.ofNullable(found.get(head.position()))).toList();
-    return overlaid(rows, now, key, partition);
+    return overlaid(withDetails(rows, key, partition), now, key);
   }
 
   /// Reserves the memory for one row, and reads its content if that was left out.
@@ -265,8 +274,10 @@ public final class ItemReader {
     if (!(read instanceof Done<Optional<StoredItem>>(var row))) {
       return failed(read);
     }
+    List<StoredItem> found = row.stream().toList();
     return new Done<>(
-        overlaid(row.stream().toList(), now, slot.key(), partition).stream()
+        overlaid(readsDetails ? withDetails(found, slot.key(), partition) : found, now, slot.key())
+            .stream()
             .map(item -> withPauses(item, queue))
             .findFirst());
   }
@@ -294,19 +305,11 @@ public final class ItemReader {
 
   /// Combines rows with their lease state. Rows are left out if they are below a low-water mark.
   private static List<ListedItem> overlaid(
-      List<StoredItem> rows, Description now, PartitionKey key, Partition partition) {
+      List<StoredItem> rows, Description now, PartitionKey key) {
     Map<Long, LeaseState> leases = now.leasesByPosition();
 
     List<ListedItem> items = new ArrayList<>(rows.size());
-    List<StoredItem> flagged =
-        partition.usesJobFormat()
-            ? new CheckpointReader(partition.store(), partition.opened()).withFlags(key, rows)
-            : rows;
-    List<StoredItem> held =
-        partition.usesChains()
-            ? GroupHolds.withHolds(flagged, partition.store(), partition.opened())
-            : flagged;
-    for (StoredItem row : new ChainReader(partition.store(), partition.opened()).withCounts(held)) {
+    for (StoredItem row : rows) {
       LeaseState lease = leases.get(row.position());
       if (lease != null || row.head().isKept() || now.marks().isLive(row.head())) {
         StoredItem item = row.released(now.releases().getOrDefault(row.position(), 0));
@@ -320,6 +323,19 @@ public final class ItemReader {
       }
     }
     return items;
+  }
+
+  private static List<StoredItem> withDetails(
+      List<StoredItem> rows, PartitionKey key, Partition partition) {
+    List<StoredItem> flagged =
+        partition.usesJobFormat()
+            ? new CheckpointReader(partition.store(), partition.opened()).withFlags(key, rows)
+            : rows;
+    List<StoredItem> held =
+        partition.usesChains()
+            ? GroupHolds.withHolds(flagged, partition.store(), partition.opened())
+            : flagged;
+    return new ChainReader(partition.store(), partition.opened()).withCounts(held);
   }
 
   private static JobPhase phase(StoredItem row, @Nullable LeaseState lease, Description now) {
