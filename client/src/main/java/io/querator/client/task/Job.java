@@ -96,7 +96,7 @@ public final class Job<R> implements JobHandle {
     return new Job<>(client, new Address(queue, id, "", ""), result, "", TaskRules.NONE);
   }
 
-  /// Returns a handle for the latest item with an [alias][NewItem#alias].
+  /// Returns a handle for the latest item with an [alias][io.querator.client.work.NewItem#alias].
   public static <R> Job<R> withAlias(
       QueratorClient client, String queue, String alias, Class<R> result) {
     return new Job<>(client, new Address(queue, "", alias, ""), result, "", TaskRules.NONE);
