@@ -29,6 +29,7 @@
     <module>dashboard</module>
     <module>cli</module>
     <module>node</module>
+    <module>sdk/spring-boot</module>
     <module>tests/server</module>
     <module>chaos-tests</module>
     <module>tests/simulation</module>

@@ -20,7 +20,7 @@
   <dependencies>
     <dependency>
       <groupId>io.querator</groupId>
-      <artifactId>querator-client</artifactId>
+      <artifactId>querator-spring-boot-starter</artifactId>
       <version>0.6.0-SNAPSHOT</version>
     </dependency>
     <dependency>
@@ -28,8 +28,12 @@
       <artifactId>spring-boot-starter-webmvc</artifactId>
     </dependency>
     <dependency>
-      <groupId>org.junit.jupiter</groupId>
-      <artifactId>junit-jupiter</artifactId>
+      <groupId>org.springframework.boot</groupId>
+      <artifactId>spring-boot-starter-actuator</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>org.springframework.boot</groupId>
+      <artifactId>spring-boot-starter-test</artifactId>
       <scope>test</scope>
     </dependency>
   </dependencies>

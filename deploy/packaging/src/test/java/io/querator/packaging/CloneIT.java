@@ -54,7 +54,7 @@ final class CloneIT {
 
   private static String entries(String classifier) {
     return shell.run(
-        "\"$JAVA_HOME/bin/jar\" tf \"$ROOT\"/target/packages/maven/io/querator/*/*/*-"
+        "\"$JAVA_HOME/bin/jar\" tf \"$ROOT\"/target/packages/maven/io/querator/querator-client/*/*-"
             + classifier
             + ".jar");
   }

@@ -81,7 +81,6 @@ final class ExamplePagesIT {
       int port = TestPorts.reserve();
       shell.run(
           repository,
-          "querator queues create email-queue",
           "export SERVER_ADDRESS=127.0.0.1 SERVER_PORT=" + port,
           "cd clone/examples/spring-boot");
 

@@ -1,8 +1,8 @@
 package com.example.signup;
 
-import io.querator.client.work.Handler;
 import io.querator.client.work.Item;
 import io.querator.client.work.Reject;
+import io.querator.spring.OnJob;
 import java.util.concurrent.TimeUnit;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -10,11 +10,11 @@ import org.springframework.stereotype.Component;
 
 /// Stands in for a slow mail server: it waits and logs.
 @Component
-class Mailer implements Handler<Welcome> {
+class Mailer {
   private static final Logger LOG = LoggerFactory.getLogger(Mailer.class);
 
-  @Override
-  public void handle(Item<Welcome> item) throws InterruptedException {
+  @OnJob("welcome-email")
+  void welcome(Item<Welcome> item) throws InterruptedException {
     String email = item.payload().email();
     if (email == null || !email.matches("[\\w.+-]+@[\\w.-]+")) {
       throw new Reject("not a mail address");

@@ -1,8 +1,6 @@
 package com.example.signup;
 
-import io.querator.client.work.NewItem;
-import io.querator.client.work.Produced;
-import io.querator.client.work.Producer;
+import io.querator.spring.Jobs;
 import org.springframework.http.HttpStatus;
 import org.springframework.web.bind.annotation.PostMapping;
 import org.springframework.web.bind.annotation.RequestParam;
@@ -11,16 +9,16 @@ import org.springframework.web.bind.annotation.RestController;
 
 @RestController
 class SignUps {
-  private final Producer mails;
+  private final Jobs jobs;
 
-  SignUps(Producer mails) {
-    this.mails = mails;
+  SignUps(Jobs jobs) {
+    this.jobs = jobs;
   }
 
-  /// Answers as soon as the item is stored. Requests that come together share a call.
+  /// Answers as soon as the job is stored. Requests that come together share a call.
   @PostMapping("/signups")
   @ResponseStatus(HttpStatus.ACCEPTED)
-  Produced signUp(@RequestParam String email) {
-    return mails.produce(NewItem.json(new Welcome(email)).kind(Welcome.KIND));
+  void signUp(@RequestParam String email) {
+    jobs.enqueue(new Welcome(email));
   }
 }

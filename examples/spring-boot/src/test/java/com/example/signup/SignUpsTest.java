@@ -3,25 +3,29 @@ package com.example.signup;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import io.querator.client.work.Ending;
-import io.querator.client.work.FakeQueue;
-import java.util.List;
+import io.querator.spring.AutoConfigureFakeNode;
+import io.querator.spring.FakeWorker;
 import org.junit.jupiter.api.Test;
+import org.springframework.beans.factory.annotation.Autowired;
+import org.springframework.boot.test.context.SpringBootTest;
 
-/// Needs neither a node nor Spring.
+@SpringBootTest
+@AutoConfigureFakeNode
 class SignUpsTest {
+  @Autowired SignUps signUps;
+  @Autowired FakeWorker worker;
+
   @Test
-  void producesAWelcome() {
-    FakeQueue mails = new FakeQueue();
+  void sendsAWelcome() {
+    signUps.signUp("ada@example.com");
 
-    new SignUps(mails).signUp("ada@example.com");
-
-    assertEquals(List.of(new Welcome("ada@example.com")), mails.payloads(Welcome.class));
+    assertEquals(Ending.Kind.COMPLETED, worker.run().get(0).kind());
   }
 
   @Test
   void rejectsWhatIsNoAddress() {
-    Ending ending = FakeQueue.runItem(new Mailer(), new Welcome("ada"));
+    signUps.signUp("ada");
 
-    assertEquals(Ending.Kind.REJECTED, ending.kind());
+    assertEquals(Ending.Kind.REJECTED, worker.run().get(0).kind());
   }
 }

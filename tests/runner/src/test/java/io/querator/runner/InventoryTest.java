@@ -27,10 +27,11 @@ final class InventoryTest {
       Pattern.compile(
           "sdk/python/tests/(\\w+/)?test_\\w+\\.py|sdk/typescript/test/(long/)?[\\w-]+\\.test\\.js");
 
-  /// `TypeScriptHostsIT` and `InstalledIT` run these.
+  /// `TypeScriptHostsIT` and `SpringExamplesIT` run these.
   private static final List<String> TESTS_OF_EXAMPLES =
       List.of(
           "examples/commonjs/handlers.test.ts",
+          "examples/spring-boot/src/test/java/com/example/signup/MailerIT.java",
           "examples/spring-boot/src/test/java/com/example/signup/SignUpsTest.java");
 
   private final List<TestClass> all;

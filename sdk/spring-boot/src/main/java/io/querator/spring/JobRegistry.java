@@ -1,0 +1,39 @@
+package io.querator.spring;
+
+import java.util.Set;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+import org.springframework.beans.factory.SmartInitializingSingleton;
+
+/// Finds the [JobMethods] once all beans exist, or earlier if a bean enqueues while it is being
+/// created. Thread-safe.
+final class JobRegistry implements SmartInitializingSingleton {
+  private final Supplier<JobMethods> search;
+  private final Set<String> configuredQueues;
+  private volatile @Nullable JobMethods complete;
+
+  JobRegistry(Supplier<JobMethods> search, Set<String> configuredQueues) {
+    this.search = search;
+    this.configuredQueues = configuredQueues;
+  }
+
+  /// An early result is not kept, because the class of a bean can be unknown until the bean exists.
+  JobMethods methods() {
+    JobMethods found = complete;
+    return found == null ? search.get() : found;
+  }
+
+  @Override
+  public void afterSingletonsInstantiated() {
+    JobMethods found = search.get();
+    for (String queue : configuredQueues) {
+      if (!found.queues().contains(queue)) {
+        throw new SetupException(
+            "querator.queues." + queue,
+            new IllegalArgumentException(
+                "the @OnJob methods use only the queues " + found.queues()));
+      }
+    }
+    complete = found;
+  }
+}

@@ -1,0 +1,17 @@
+package io.querator.spring;
+
+import java.lang.annotation.Documented;
+import java.lang.annotation.ElementType;
+import java.lang.annotation.Retention;
+import java.lang.annotation.RetentionPolicy;
+import java.lang.annotation.Target;
+
+/// Makes a bean's method run when a job has died or was cancelled. The method takes `Failed<P>`,
+/// where `P` is the payload of an [OnJob] method, and optionally an `Item<?>` for its own steps.
+@Documented
+@Retention(RetentionPolicy.RUNTIME)
+@Target(ElementType.METHOD)
+public @interface OnJobFailure {
+  /// Whether the method undoes steps. A failed job can then be restarted, but not resumed.
+  boolean undoes() default false;
+}

@@ -1,0 +1,80 @@
+package io.querator.spring;
+
+import io.querator.client.task.ObjectTask;
+import java.util.HashSet;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+import org.springframework.transaction.support.TransactionSynchronization;
+import org.springframework.util.Assert;
+
+/// A serialized job that is sent when its transaction has committed. Owned by the transaction's
+/// thread.
+final class PendingJob implements TransactionSynchronization {
+  private static final Logger LOG = LoggerFactory.getLogger(Jobs.class);
+
+  private final ObjectTask<?, ?> task;
+  private final Supplier<? extends CompletableFuture<?>> send;
+  private final AtomicLong lost;
+  private final Set<Object> laterSavepoints = new HashSet<>();
+  private boolean rolledBack;
+  private @Nullable CompletableFuture<?> sent;
+
+  PendingJob(
+      ObjectTask<?, ?> task, Supplier<? extends CompletableFuture<?>> send, AtomicLong lost) {
+    this.task = task;
+    this.send = send;
+    this.lost = lost;
+  }
+
+  @Override
+  public void savepoint(Object savepoint) {
+    laterSavepoints.add(savepoint);
+  }
+
+  @Override
+  public void savepointRollback(Object savepoint) {
+    rolledBack |= !laterSavepoints.contains(savepoint);
+  }
+
+  /// Starts sending without waiting, so that the jobs of a transaction share requests.
+  @Override
+  public void afterCommit() {
+    if (!rolledBack) {
+      sendOnce();
+    }
+  }
+
+  private CompletableFuture<?> sendOnce() {
+    if (sent == null) {
+      try {
+        sent = send.get();
+      } catch (RuntimeException e) {
+        sent = CompletableFuture.failedFuture(e);
+      }
+    }
+    return sent;
+  }
+
+  /// Unlike [#afterCommit], this runs even if another callback has thrown.
+  @Override
+  public void afterCompletion(int status) {
+    if (rolledBack || status == STATUS_ROLLED_BACK) {
+      return;
+    }
+    try {
+      Assert.state(status == STATUS_COMMITTED, "the outcome of the transaction is unknown");
+      sendOnce().join();
+    } catch (RuntimeException e) {
+      lost.incrementAndGet();
+      LOG.error(
+          "cannot enqueue a job of the {} after its transaction; querator.outbox.enabled prevents this loss",
+          task,
+          e);
+    }
+  }
+}

@@ -1,0 +1,154 @@
+package io.querator.spring;
+
+import io.micrometer.core.instrument.FunctionCounter;
+import io.micrometer.core.instrument.binder.MeterBinder;
+import io.micrometer.observation.ObservationRegistry;
+import io.querator.client.ClientSettings;
+import io.querator.client.QueratorClient;
+import io.querator.client.task.Tasks;
+import io.querator.client.work.Strictness;
+import io.querator.client.work.Worker;
+import java.util.Optional;
+import java.util.function.Consumer;
+import javax.sql.DataSource;
+import org.jspecify.annotations.Nullable;
+import org.springframework.beans.factory.ObjectProvider;
+import org.springframework.boot.autoconfigure.AutoConfiguration;
+import org.springframework.boot.autoconfigure.condition.ConditionalOnClass;
+import org.springframework.boot.autoconfigure.condition.ConditionalOnMissingBean;
+import org.springframework.boot.autoconfigure.condition.ConditionalOnMissingClass;
+import org.springframework.boot.autoconfigure.condition.ConditionalOnProperty;
+import org.springframework.boot.context.properties.EnableConfigurationProperties;
+import org.springframework.boot.health.contributor.Health;
+import org.springframework.boot.health.contributor.HealthIndicator;
+import org.springframework.context.ConfigurableApplicationContext;
+import org.springframework.context.annotation.Bean;
+import org.springframework.context.annotation.Configuration;
+import org.springframework.transaction.support.TransactionSynchronizationManager;
+import tools.jackson.databind.json.JsonMapper;
+
+/// Creates the client, [Jobs] and the worker. A `QueratorClient` bean of the application replaces
+/// the client.
+@AutoConfiguration
+@EnableConfigurationProperties(QueratorProperties.class)
+public final class QueratorAutoConfiguration {
+  private final QueratorProperties properties;
+
+  QueratorAutoConfiguration(QueratorProperties properties) {
+    this.properties = properties;
+  }
+
+  @Bean
+  @ConditionalOnMissingBean
+  QueratorClient queratorClient() {
+    ClientSettings.Builder settings = ClientSettings.builder(properties.url());
+    String key = properties.apiKey();
+    if (key != null && !key.isEmpty()) {
+      SetupException.naming("querator.api-key", () -> settings.apiKey(key));
+    }
+    return new QueratorClient(
+        SetupException.naming(
+            "querator.url must be a URL such as http://localhost:2319", settings::build));
+  }
+
+  @Bean
+  Tasks queratorTasks(QueratorClient client, ObjectProvider<JsonMapper> mapper) {
+    return properties.applicationMapper()
+        ? SetupException.naming(
+            "querator.application-mapper",
+            () -> Tasks.strict(client, Strictness.V0_6, mapper.getObject()))
+        : Tasks.strict(client, Strictness.V0_6);
+  }
+
+  @Bean
+  Observations queratorObservations(ObjectProvider<ObservationRegistry> registry) {
+    return new Observations(registry.getIfUnique(() -> ObservationRegistry.NOOP));
+  }
+
+  @Bean
+  JobRegistry queratorRegistry(
+      ConfigurableApplicationContext context,
+      Tasks queratorTasks,
+      Observations observations,
+      ObjectProvider<WorkerCustomizer> customizers) {
+    Consumer<Worker.Builder> settings =
+        worker -> {
+          SetupException.naming(
+              "querator.worker",
+              () ->
+                  worker
+                      .concurrency(properties.worker().concurrency())
+                      .grace(properties.worker().grace()));
+          worker
+              .use(observations)
+              .inTransaction(TransactionSynchronizationManager::isActualTransactionActive);
+          customizers.orderedStream().forEach(customizer -> customizer.customize(worker));
+        };
+    return new JobRegistry(
+        () ->
+            new JobMethods(
+                context, properties, observations, queratorTasks.worker().configure(settings)),
+        properties.queues().keySet());
+  }
+
+  /// The bound property decides, because a condition would take `on` or `yes` for false.
+  @Bean
+  @Nullable Outbox queratorOutbox(ObjectProvider<DataSource> database) {
+    return properties.outbox().enabled()
+        ? new Outbox(
+            SetupException.naming("querator.outbox.enabled", () -> database.getObject()),
+            properties.outbox().table())
+        : null;
+  }
+
+  @Bean
+  Jobs queratorJobs(
+      Tasks queratorTasks,
+      JobRegistry registry,
+      Observations observations,
+      Optional<Outbox> outbox) {
+    return new Jobs(queratorTasks, registry, observations, outbox.orElse(null));
+  }
+
+  @Bean
+  WorkerLifecycle queratorWorker(JobRegistry registry, Optional<FakeWorker> fake) {
+    return new WorkerLifecycle(registry, properties.worker().enabled() && fake.isEmpty());
+  }
+
+  @Configuration(proxyBeanMethods = false)
+  @ConditionalOnClass(MeterBinder.class)
+  static class Metrics {
+    @Bean
+    MeterBinder queratorMetrics(ObjectProvider<Jobs> jobs) {
+      return registry ->
+          FunctionCounter.builder(
+                  "querator.jobs.lost", jobs, provider -> provider.getObject().lost())
+              .register(registry);
+    }
+  }
+
+  @Configuration(proxyBeanMethods = false)
+  @ConditionalOnClass(HealthIndicator.class)
+  @ConditionalOnProperty(name = "management.health.querator.enabled", matchIfMissing = true)
+  static class Boot4Health {
+    @Bean
+    HealthIndicator queratorHealthIndicator(WorkerLifecycle worker) {
+      return () -> Health.status(worker.status()).withDetail("worker", worker.state()).build();
+    }
+  }
+
+  @Configuration(proxyBeanMethods = false)
+  @ConditionalOnClass(org.springframework.boot.actuate.health.HealthIndicator.class)
+  @ConditionalOnMissingClass("org.springframework.boot.health.contributor.HealthIndicator")
+  @ConditionalOnProperty(name = "management.health.querator.enabled", matchIfMissing = true)
+  static class Boot3Health {
+    @Bean
+    org.springframework.boot.actuate.health.HealthIndicator queratorHealthIndicator(
+        WorkerLifecycle worker) {
+      return () ->
+          org.springframework.boot.actuate.health.Health.status(worker.status())
+              .withDetail("worker", worker.state())
+              .build();
+    }
+  }
+}

@@ -1,0 +1,10 @@
+package io.querator.spring;
+
+import io.querator.client.work.Worker;
+
+/// A bean that changes the worker after the properties have been applied, for example to add
+/// middleware.
+@FunctionalInterface
+public interface WorkerCustomizer {
+  void customize(Worker.Builder worker);
+}

@@ -1,0 +1,197 @@
+package io.querator.spring;
+
+import static java.util.Objects.requireNonNull;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.awaitility.Awaitility.await;
+
+import io.querator.client.QueratorClient;
+import io.querator.client.message.QueuesPutRequest;
+import io.querator.client.work.Worker;
+import io.querator.storage.TestPostgres;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.UUID;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.CountDownLatch;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.springframework.beans.factory.DisposableBean;
+import org.springframework.boot.builder.SpringApplicationBuilder;
+import org.springframework.boot.health.contributor.HealthIndicator;
+import org.springframework.boot.test.context.runner.ApplicationContextRunner;
+import org.springframework.context.ApplicationContext;
+import org.springframework.context.ApplicationEventPublisher;
+import org.springframework.context.ConfigurableApplicationContext;
+import org.springframework.context.event.EventListener;
+import org.springframework.jdbc.core.JdbcTemplate;
+
+/// Applications with a real node. The [Shop] starts and takes purchases before that node does.
+final class RealNodeIT {
+  @TempDir private static Path directory;
+  @AutoClose private static final TestNode NODE = new TestNode();
+  @AutoClose private static ConfigurableApplicationContext shop;
+
+  private final ApplicationContextRunner application =
+      Applications.PLAIN.withPropertyValues(
+          NODE.urlProperty(), "querator.queue=" + UUID.randomUUID());
+
+  @BeforeAll
+  static void sellWithoutANodeAndThenStartIt() throws Exception {
+    TestPostgres.Database database = TestNode.databaseWithOutbox();
+    shop =
+        new SpringApplicationBuilder(Shop.class)
+            .properties(
+                NODE.urlProperty(),
+                "querator.outbox.enabled=true",
+                "spring.jpa.hibernate.ddl-auto=create-only",
+                "spring.datasource.url=" + database.jdbcUrl(),
+                "spring.datasource.username=" + database.user(),
+                "spring.datasource.password=" + database.password())
+            .run();
+    assertThat(health(shop)).isEqualTo("UNKNOWN");
+    shop.getBean(Shop.class).place(1, true);
+    assertThatThrownBy(() -> shop.getBean(Shop.class).place(2, false)).hasMessage("declined");
+    shop.getBean(Shop.class).place(3, true);
+    assertThat(query("SELECT payload FROM querator_outbox ORDER BY id"))
+        .containsExactly("{\"purchase\":1}", "{\"purchase\":3}");
+
+    NODE.start(directory, database);
+    await().until(() -> health(shop).equals("UP"));
+  }
+
+  private static String health(ApplicationContext context) {
+    return requireNonNull(
+            context.getBean("queratorHealthIndicator", HealthIndicator.class).health())
+        .getStatus()
+        .getCode();
+  }
+
+  private static List<String> query(String sql) {
+    return shop.getBean(JdbcTemplate.class).queryForList(sql, String.class);
+  }
+
+  @Test
+  void theCommittedPurchasesGetTheirReceipts() {
+    await()
+        .untilAsserted(() ->
+            assertThat(query("SELECT id FROM purchase WHERE receipted"))
+                .containsExactlyInAnyOrder("1", "3"));
+  }
+
+  @Test
+  void rejectsAStepInsideATransaction() {
+    Jobs jobs = shop.getBean(Jobs.class);
+
+    jobs.enqueue(new Shop.Refund(), job -> job.alias("refund"));
+
+    assertThatThrownBy(
+            () -> jobs.byAlias(Shop.Refund.class, "refund").result(Duration.ofMinutes(1)))
+        .hasMessageContaining("move the transaction into the step");
+  }
+
+  record Ping(int number) {}
+
+  static class Events {
+    final List<Ping> heard = new CopyOnWriteArrayList<>();
+    private final ApplicationEventPublisher publisher;
+
+    Events(ApplicationEventPublisher publisher) {
+      this.publisher = publisher;
+    }
+
+    @OnJob(value = "ping", maxAttempts = 3)
+    void publish(Ping ping) {
+      publisher.publishEvent(ping);
+    }
+
+    @EventListener
+    void hear(Ping ping) {
+      heard.add(ping);
+    }
+  }
+
+  @Test
+  void jobsThatWaitAtTheStartReachEventListeners() {
+    ApplicationContextRunner events = application.withUserConfiguration(Events.class);
+    events
+        .withPropertyValues("querator.worker.enabled=false")
+        .run(context ->
+            IntStream.range(0, 50)
+                .mapToObj(Ping::new)
+                .forEach(context.getBean(Jobs.class)::enqueue));
+
+    events.run(context ->
+        await().untilAsserted(() -> assertThat(context.getBean(Events.class).heard).hasSize(50)));
+  }
+
+  @Test
+  void worksAgainAfterTheContextHasBeenStopped() {
+    application
+        .withUserConfiguration(Events.class)
+        .run(context -> {
+          context.stop();
+          context.getBean(Jobs.class).enqueue(new Ping(1));
+          context.start();
+
+          await().until(() -> context.getBean(Events.class).heard.size() == 1);
+        });
+  }
+
+  @Test
+  void reportsAQueueThatAllowsTooFewAttempts() {
+    shop.getBean(QueratorClient.class)
+        .putQueue(QueuesPutRequest.newBuilder().setQueueName("few").setMaxAttempts(2).build());
+
+    application
+        .withUserConfiguration(Events.class)
+        .withPropertyValues("querator.queue=few")
+        .run(context -> {
+          if (context.getStartupFailure() == null) {
+            // On a slow machine, the node answers only after the start.
+            await().until(() -> health(context).equals("DOWN"));
+          } else {
+            assertThat(context)
+                .getFailure()
+                .hasStackTraceContaining("task 'ping' of queue 'few' has maxAttempts 3");
+          }
+        });
+  }
+
+  static class Sweeper implements WorkerCustomizer, DisposableBean {
+    final List<String> log = new CopyOnWriteArrayList<>();
+    private final CountDownLatch stopping = new CountDownLatch(1);
+
+    @OnJob(value = "sweep", cron = "* * * * * *")
+    void sweep() throws InterruptedException {
+      log.add("started");
+      stopping.await();
+      log.add("finished");
+    }
+
+    @Override
+    public void customize(Worker.Builder worker) {
+      worker.onStopping(stopping::countDown);
+    }
+
+    @Override
+    public void destroy() {
+      log.add("destroyed");
+    }
+  }
+
+  @Test
+  void finishesAScheduledJobBeforeItsBeanIsDestroyed() {
+    Sweeper sweeper = new Sweeper();
+
+    application
+        .withBean(Sweeper.class, () -> sweeper)
+        .run(_ -> await().until(() -> !sweeper.log.isEmpty()));
+
+    assertThat(sweeper.log).containsExactly("started", "finished", "destroyed");
+  }
+}

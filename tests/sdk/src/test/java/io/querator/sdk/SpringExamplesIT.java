@@ -1,0 +1,203 @@
+package io.querator.sdk;
+
+import static io.querator.sdk.Patience.await;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.contentOf;
+
+import io.querator.client.QueratorClient;
+import io.querator.client.work.LocalNode;
+import java.io.File;
+import java.net.URI;
+import java.net.http.HttpClient;
+import java.net.http.HttpRequest;
+import java.net.http.HttpResponse;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.UUID;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.api.parallel.Execution;
+import org.junit.jupiter.api.parallel.ExecutionMode;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+/// The Spring Boot examples as packaged applications, built outside the checkout against the Maven
+/// repository of the packages.
+@Tag("long")
+@Execution(ExecutionMode.SAME_THREAD)
+final class SpringExamplesIT {
+  /// A version of its own, so that the builds cannot use or replace what the developer has
+  /// installed.
+  private static final String VERSION = "0.0.0-test-" + UUID.randomUUID();
+
+  private static final String NEWEST_BOOT = "4.2.0";
+  private static final Pattern STARTED = Pattern.compile("started on port (\\d+) ");
+
+  @TempDir private static Path directory;
+  @AutoClose private static LocalNode node;
+
+  @BeforeAll
+  static void startNode() throws Exception {
+    node = LocalNode.start(Nodes.server(directory));
+  }
+
+  @BeforeAll
+  static void buildTheRepository() throws Exception {
+    Script.run(
+        "spring-repository",
+        Map.of(
+            "COPY",
+            directory.toString(),
+            "JAVA_HOME",
+            System.getProperty("java.home"),
+            "VERSION",
+            VERSION),
+        "sh",
+        "-ec",
+        """
+        cd ../..
+        mkdir "$COPY/checkout"
+        tar cf - .mvn pom.xml */pom.xml tests/*/pom.xml deploy/*/pom.xml sdk/*/pom.xml deploy/packaging/maven-repository \
+          client/src/main sdk/spring-boot/src/main | tar xf - -C "$COPY/checkout"
+        cd "$COPY"
+        find checkout -name pom.xml -exec sed -i.old "s/0.6.0-SNAPSHOT/$VERSION/" {} +
+        MAVEN_OPTS=-Dmaven.javadoc.skip checkout/deploy/packaging/maven-repository "$COPY/maven"
+        rm -rf checkout
+        """);
+  }
+
+  @AfterAll
+  static void removeTheCachedArtifacts() throws Exception {
+    Script.run(
+        "spring-clean", Map.of(), "sh", "-ec", "rm -rf ~/.m2/repository/io/querator/*/" + VERSION);
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    NEWEST_BOOT + ", JAVA_17",
+    NEWEST_BOOT + ", JAVA_25",
+    "3.5.16, JAVA_17",
+    "3.5.16, JAVA_25"
+  })
+  void theSpringExampleRejectsABadAddressAndFinishesAMailWhenStopped(String boot, Jdk jdk)
+      throws Exception {
+    Path jar = build("spring-boot", boot).resolve("target/signup.jar");
+    File log = Nodes.logs().resolve("spring-" + boot + "-" + jdk + ".log").toFile();
+    try (QueratorClient client = QueratorClient.to(node.uri())) {
+      TestQueue queue = new TestQueue(client, List.of(node.uri()), Duration.ofMinutes(1), 1);
+      TestQueue dead = queue.deadAfter(3);
+      List<String> command = new ArrayList<>(jdk.java());
+      command.addAll(
+          List.of("-jar", jar.toString(), "--server.address=127.0.0.1", "--server.port=0"));
+      command.addAll(List.of("--querator.url=" + node.uri(), "--querator.queue=" + queue.name()));
+      command.add("--management.endpoint.health.show-details=always");
+      command.add("--management.endpoints.web.exposure.include=health,metrics");
+      Process application =
+          new ProcessBuilder(command).redirectErrorStream(true).redirectOutput(log).start();
+      try {
+        String port = await().until(() -> STARTED.matcher(contentOf(log)), Matcher::find).group(1);
+        await()
+            .untilAsserted(() -> assertThat(get(port, "/actuator/health/querator")).contains("UP"));
+        signUp(port, "ada@example.com");
+        signUp(port, "nobody");
+        await().until(() -> !dead.items().isEmpty());
+        assertThat(get(port, "/actuator/metrics/querator.job")).contains("welcome-email");
+
+        application.destroy();
+
+        assertThat(application.waitFor(Patience.LIMIT)).isTrue();
+      } finally {
+        application.destroyForcibly();
+      }
+      assertThat(contentOf(log)).contains("welcomed ada@example.com at attempt 1");
+      assertThat(dead.items().getFirst().getError()).isEqualTo("not a mail address");
+      assertThat(queue.items()).isEmpty();
+    }
+  }
+
+  @Test
+  void theKotlinExampleRunsAJob() throws Exception {
+    Path copy = build("spring-boot-kotlin", NEWEST_BOOT);
+    List<String> command = new ArrayList<>(Jdk.JAVA_17.java());
+    command.addAll(List.of("-jar", copy + "/target/shop.jar", "--querator.url=" + node.uri()));
+
+    Script.run("spring-kotlin", Map.of(), command.toArray(String[]::new));
+
+    assertThat(Nodes.logs().resolve("spring-kotlin.log")).content().contains("Invoice(cents=1750)");
+  }
+
+  /// Builds a copy of an example once, with Java 17 and against the repository, and runs the
+  /// example's own tests.
+  private static Path build(String example, String boot) throws Exception {
+    Path copy = directory.resolve(example + "-" + boot);
+    if (Files.exists(copy)) {
+      return copy;
+    }
+    Files.createDirectory(copy);
+    Path source = Path.of("../../examples", example);
+    String pom = Files.readString(source.resolve("pom.xml"));
+    assertThat(pom).contains(NEWEST_BOOT);
+    String repositories =
+        "<repositories><repository><id>querator</id><url>%s</url></repository></repositories>"
+            .formatted(directory.resolve("maven").toUri());
+    Files.writeString(
+        copy.resolve("pom.xml"),
+        pom.replace(NEWEST_BOOT, boot)
+            .replace("webmvc", boot.startsWith("3.") ? "web" : "webmvc")
+            .replace("0.6.0-SNAPSHOT", VERSION)
+            .replace("<build>", repositories + "<build>"));
+    Script.run(
+        copy.getFileName().toString(),
+        Map.of(
+            "SOURCE",
+            source.toString(),
+            "COPY",
+            copy.toString(),
+            "JAVA_HOME",
+            Jdk.JAVA_17.home().toString(),
+            "JAVA_TOOL_OPTIONS",
+            "-XX:TieredStopAtLevel=1",
+            "QUERATOR_COMMAND",
+            Nodes.server(copy)),
+        "sh",
+        "-ec",
+        """
+        cp -R "$SOURCE/src" "$COPY"
+        mvn --batch-mode -f "$COPY" '-Dtest=*Test,*IT' -Dsurefire.failIfNoSpecifiedTests=false -Dkotlin.compiler.daemon=false package
+        """);
+    return copy;
+  }
+
+  private static String get(String port, String path) throws Exception {
+    try (HttpClient http = HttpClient.newHttpClient()) {
+      URI uri = URI.create("http://127.0.0.1:" + port + path);
+      return http.send(
+              HttpRequest.newBuilder(uri).timeout(Patience.LIMIT).build(),
+              HttpResponse.BodyHandlers.ofString())
+          .body();
+    }
+  }
+
+  private static void signUp(String port, String email) throws Exception {
+    HttpRequest request =
+        HttpRequest.newBuilder(URI.create("http://127.0.0.1:" + port + "/signups"))
+            .timeout(Patience.LIMIT)
+            .header("Content-Type", "application/x-www-form-urlencoded")
+            .POST(HttpRequest.BodyPublishers.ofString("email=" + email))
+            .build();
+    try (HttpClient http = HttpClient.newHttpClient()) {
+      assertThat(http.send(request, HttpResponse.BodyHandlers.discarding()).statusCode())
+          .isEqualTo(202);
+    }
+  }
+}
