@@ -8,7 +8,7 @@ import functools
 from collections.abc import Iterable, Sequence
 from datetime import datetime
 from enum import Enum
-from types import NoneType
+from itertools import chain
 from typing import Any, NamedTuple
 
 from . import _pydantic
@@ -17,6 +17,7 @@ from ._losses import drop_retired, may_be_converted, unknown_fields
 from ._misfits import misfit_of
 from ._parts import read_value
 from ._payload_types import LISTS, Options, base_of, has_fields, options_at, options_of, require_json_type
+from ._payloads import SCALARS
 from ._policy import Policy
 from ._strict import warn_of_cause
 from ._values import read_typed
@@ -24,7 +25,6 @@ from ._values import read_typed
 UNDECLARED: Any = object()
 """Stands for the type of a value that only its receiver declares, such as a signal."""
 
-_SCALARS = frozenset((str, int, float, bool, NoneType))
 _DECLARE = "declare its type in an annotation, in returns= or in a dataclass, or convert it to plain JSON"
 _ZONE = (
     "send it with a fixed offset, as astimezone(timezone.utc) gives, or set named_zones=True on the task "
@@ -50,17 +50,18 @@ class Loss(NamedTuple):
 
 def is_certain(value: object, wanted: Any) -> bool:
     """Whether the value needs no check, because it is plain JSON that no type converts."""
-    if type(value) in _SCALARS:
+    if type(value) in SCALARS:
         return wanted is Any or wanted is type(value) or wanted is UNDECLARED
     if wanted is not Any:
         return False
-    pending: list[Any] = [value]
-    for each in pending:  # The value has been encoded, so it has no cycle.
-        if type(each) is dict and all(type(key) is str for key in each):
-            each = each.values()
-        elif type(each) is not list:
+    level: list[Any] = [value]
+    # It takes one level of nesting at a time, so that its loops run in C. An encoded value has no cycle.
+    while kinds := set(map(type, level)) - SCALARS:
+        dicts = [each for each in level if type(each) is dict] if dict in kinds else []
+        lists = [each for each in level if type(each) is list] if list in kinds else []
+        if not kinds <= {dict, list} or not set(map(type, chain.from_iterable(dicts))) <= {str}:
             return False
-        pending += [part for part in each if type(part) not in _SCALARS]
+        level = [*chain.from_iterable(map(dict.values, dicts)), *chain.from_iterable(lists)]
     return True
 
 
@@ -146,7 +147,7 @@ class _Comparison:
 
     def _compare_all(self, parts: Iterable[tuple[Any, Any, Any]], path: _Path) -> Loss | None:
         for place, sent, received in parts:
-            if type(sent) in _SCALARS and type(sent) is type(received) and sent == received:
+            if type(sent) in SCALARS and type(sent) is type(received) and sent == received:
                 continue
             if loss := self.compare(sent, received, (*path, place)):
                 return loss
@@ -169,9 +170,12 @@ class _Comparison:
                 for name in attributes:
                     if not (name.startswith("_") or hasattr(type(sent), name) or hasattr(received, name)):
                         return self._loss((*path, name), "it would be dropped", "make it a field")
-            return self._compare_all(
-                [(each, getattr(sent, each), getattr(received, each)) for each in names], path
-            )
+            for name in names:  # `_compare_all` would need a list for each record.
+                before, after = getattr(sent, name), getattr(received, name)
+                is_same = type(before) in SCALARS and type(before) is type(after) and before == after
+                if not is_same and (loss := self.compare(before, after, (*path, name))):
+                    return loss
+            return None
         if not self._is_declared_conversion(sent, received, path):
             return self._converted(sent, received, path)
         self.may_drop_fields = True

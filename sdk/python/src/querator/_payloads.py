@@ -37,6 +37,7 @@ from ._payload_types import (
 from ._text_types import FROM_TEXT, PATHS, declared_text
 
 PAYLOAD_RULE = "a payload is bytes, JSON, a dataclass or a pydantic model; "
+SCALARS = frozenset((str, int, float, bool, type(None)))
 _DROPPED_FIELD_COST = 1000
 _ANY_OBJECT = (dict, dict[str, Any])
 _raw_decode = json.JSONDecoder().raw_decode
@@ -69,8 +70,14 @@ def _has_only_defaults(record: type) -> bool:
     )
 
 
+@functools.lru_cache(maxsize=1024)
+def _field_names(record: Any) -> tuple[str, ...]:
+    return tuple(field.name for field in dataclasses.fields(record))
+
+
 def _fields_of(record: Any) -> dict[str, Any]:
-    fields = {field.name: getattr(record, field.name) for field in dataclasses.fields(record)}
+    kind: Any = record if isinstance(record, type) else record.__class__
+    fields = {name: getattr(record, name) for name in _field_names(kind)}
     for name, options in _fields_that_need_types(record.__class__).items():
         if name in fields:
             fields[name] = _writable(fields[name], options)
@@ -335,7 +342,9 @@ def _record(value: dict[str, Any], wanted: Any, path: str) -> Any:
     if required and (missing := sorted(required - value.keys())):
         raise ValueError(f"{path} lacks {', '.join(missing)}")
     given = {
-        name: _convert(value[name], each, f"{path}.{name}")
+        name: part
+        if type(part := value[name]) is each and each in SCALARS
+        else _convert(part, each, f"{path}.{name}")
         for name, each in types.items()
         if name in value and name not in later
     }
