@@ -66,6 +66,21 @@ def test_a_new_parameter_does_not_end_a_task_that_has_steps():
     assert run_item(worker, item, checkpoints={"django.tasks": {}}).action == "reject"
 
 
+@task
+def greet(name):
+    return name
+
+
+@pytest.mark.parametrize("call", [{"args": ["Ada"], "kwargs": {"coupon": 1}}, {"args": ["Ada", 1, 2]}])
+def test_retired_arguments_are_ignored(call):
+    item = NewItem(call, kind=greet.module_path)
+    retired = {greet.module_path: ["coupon", "args[1]", "args[2]"]}
+    assert run_item(backend().worker(), item).action == "release"
+    assert run_item(backend(RETIRED=retired).worker(), item).output == Done("Ada")
+    with pytest.raises(ImproperlyConfigured, match="RETIRED must be a dict"):
+        backend(RETIRED=["coupon"]).worker()
+
+
 def test_an_unknown_strictness_is_refused():
     with pytest.raises(ImproperlyConfigured, match="STRICT must be"):
         backend(STRICT="0.7").worker()

@@ -5,7 +5,7 @@ from __future__ import annotations
 import functools
 import inspect
 import json
-from collections.abc import Callable
+from collections.abc import Callable, Sequence
 from typing import Any
 
 from django.tasks import Task
@@ -32,10 +32,24 @@ def unknown_arguments(task: Task[..., Any], call: Call) -> list[str]:
     unknown = (
         [] if parameters.varkw else sorted(call.kwargs.keys() - {*parameters.args, *parameters.kwonlyargs})
     )
-    positions = len(parameters.args) - task.takes_context
-    if not parameters.varargs and len(call.args) > positions:
-        unknown.append(f"args[{positions}]")
+    if _has_surplus(task, call):
+        unknown.append(f"args[{len(parameters.args) - task.takes_context}]")
     return unknown
+
+
+def drop_retired(task: Task[..., Any], call: Call, retired: Sequence[str]) -> None:
+    """Drops only what the function does not take. Of the positional arguments, those are the last ones."""
+    if retired:
+        for name in set(unknown_arguments(task, call)).intersection(retired):
+            call.kwargs.pop(name, None)
+        while f"args[{len(call.args) - 1}]" in retired and _has_surplus(task, call):
+            call.args.pop()
+
+
+def _has_surplus(task: Task[..., Any], call: Call) -> bool:
+    """Whether the call has more positional arguments than the function."""
+    parameters = _parameters(task.func)
+    return not parameters.varargs and len(call.args) > len(parameters.args) - task.takes_context
 
 
 def require_arguments(task: Task[..., Any], call: Call) -> None:

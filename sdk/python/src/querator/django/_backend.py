@@ -153,7 +153,7 @@ class QueratorBackend(BaseTaskBackend):
         options = self._options
         declared = options.declaration(names[0]).settings
         policy = Policy(options.strict, in_transaction, options.failure_body, declared=declared, is_task=True)
-        worker._handlers.add(TaskHandler(self, options.max_attempts).handle, "*", policy=policy)
+        worker._handlers.add(TaskHandler(self, options).handle, "*", policy=policy)
         worker._plan.declarations.extend(map(self._options.declaration, names))
         return worker
 

@@ -25,31 +25,33 @@ from .._unreadable import decoded, leave_unknown_arguments, read_payload
 from .._values import write_value
 from .._verdicts import GiveBack, Reject, error_text, stored_rejection, verdict_of
 from . import _registry
-from ._arguments import require_arguments, unknown_arguments
+from ._arguments import drop_retired, require_arguments, unknown_arguments
 from ._ids import id_of
+from ._options import Options
 from ._records import HISTORY_NAME, History, as_enqueued, now, read_call, task_result
 
-_UNKNOWN_TASK_DELAY_SECONDS = 10
 _CANCEL_POLL_SECONDS = 0.1
 
 
 class TaskHandler:
     """The worker's threads share it. An async task also has a thread, on which its queries run."""
 
-    def __init__(self, backend: BaseTaskBackend, max_attempts: int) -> None:
+    def __init__(self, backend: BaseTaskBackend, options: Options) -> None:
         self._alias = backend.alias
         self._sender = type(backend)
-        self._max_attempts = max_attempts
+        self._max_attempts = options.max_attempts
+        self._retired = options.retired
         self._worker_id = f"{socket.gethostname()[:50]}-{os.getpid()}"
 
     def handle(self, item: Item[bytes]) -> Done:
+        policy = item._attempt.policy
         if (task := _registry.find(item.kind)) is None:
             message = "no Django task has this name; the job is given back; is its module missing in IMPORTS?"
             warn_of(item, message, kind=item.kind)
-            raise GiveBack(_UNKNOWN_TASK_DELAY_SECONDS)
-        policy = item._attempt.policy
+            raise GiveBack(policy.unknown_delay)
         item._strict = bool(policy.strict)
         call = decoded(read_call, item.data)
+        drop_retired(task, call, self._retired.get(item.kind, ()))
         if unknown := unknown_arguments(task, call):
             leave_unknown_arguments(item, unknown)
         if policy.since_0_6 and item._attempt.had_checkpoints:  # Django reports the TypeError of a new job.

@@ -1,6 +1,6 @@
 """The `OPTIONS` of a backend, and their system checks."""
 
-from collections.abc import Iterator, Mapping
+from collections.abc import Iterator, Mapping, Sequence
 from dataclasses import dataclass
 from typing import Any
 
@@ -14,7 +14,7 @@ from .._connection import Json, MakeCall
 from .._declaring import Declaration
 from .._durations import parse
 from .._errors import QueratorError
-from .._policy import require_strictness
+from .._policy import require_retired, require_strictness
 from .._settings import Settings
 from .._tasks import Tasks
 
@@ -28,6 +28,7 @@ _OPTIONS = (
     "IMPORTS",
     "STRICT",
     "FAILURE_BODY",
+    "RETIRED",
 )
 _DEFAULT_KEEP = "168h"
 _DEFAULT_DELIVERIES = 10
@@ -49,6 +50,7 @@ class Options:
             self.on_commit = _switch(given, "ON_COMMIT") if "ON_COMMIT" in given else None
             self.strict = require_strictness(given.get("STRICT", False), "STRICT")
             self.failure_body = _switch(given, "FAILURE_BODY")
+            self.retired = _retired(given.get("RETIRED", {}))
             self.imports = _modules(given.get("IMPORTS", ()))
             self.max_attempts = _attempts(given.get("MAX_ATTEMPTS", 1))
             self._queue_settings = _queue_settings(given.get("QUEUE_SETTINGS", {}), self.max_attempts)
@@ -116,6 +118,14 @@ def _modules(imports: object) -> tuple[str, ...]:
     if not isinstance(imports, list | tuple) or not all(isinstance(each, str) for each in imports):
         raise ValueError(f"IMPORTS must be a list of module names, not {imports!r}")
     return tuple(imports)
+
+
+def _retired(given: object) -> Mapping[str, Sequence[str]]:
+    if not isinstance(given, Mapping) or not all(isinstance(each, str) for each in given):
+        raise ValueError(f"RETIRED must be a dict such as {{'shop.tasks.order': ['coupon']}}, not {given!r}")
+    for arguments in given.values():
+        require_retired(arguments)
+    return given
 
 
 def _attempts(attempts: object) -> int:
