@@ -1,18 +1,21 @@
 """What is stored and logged of the errors of real clients. tests/django_tasks has those of PostgreSQL."""
 
 import functools
+import json
 import secrets
 import socket
 import threading
 import urllib.request
 from contextlib import suppress
 from http.server import BaseHTTPRequestHandler, ThreadingHTTPServer
+from pathlib import Path
 
 import httpx
 import pytest
 from support import from_guide
 
 from querator import Done, Reject, Worker, current_item
+from querator._error_text import without_credentials
 from querator.testing import Simulation, run_item
 
 # The libraries are imported where they are used, because every process of a parallel run loads this module.
@@ -234,3 +237,18 @@ def test_a_step_that_leaves_its_session_open_is_told_that_it_has_run():
             current_item().once("read", lambda: session.scalar(sqlalchemy.select(1)))
 
     assert "'read' has run without being stored" in run_item(tasks, read.item()).error
+
+
+def test_credentials_are_masked_as_in_the_other_sdks():
+    cases = json.loads((Path(__file__).parents[3] / "tests/credentials.json").read_text())
+    for text, masked in cases["masked"] + [[each, each] for each in cases["unchanged"]]:
+        assert without_credentials(text) == masked
+
+
+@pytest.mark.parametrize("call", [with_requests, with_httpx])
+@pytest.mark.parametrize(("strict", "attempts"), [(True, None), ("0.6", None), ("0.6", 2)])
+def test_the_credentials_in_an_errors_text_are_masked(bank, call, strict, attempts, caplog):
+    url = bank.replace("//", f"//ada:{TOKEN}@") + f"/pay?api_key={TOKEN}&order=7"
+    _, stored = run(lambda item: item.once("charge", lambda: call(url), attempts=attempts), strict=strict)
+    assert "/pay?api_key=***&order=7" in stored
+    assert TOKEN not in stored + caplog.text

@@ -1,6 +1,7 @@
 """Describes a handler's exception in one text, including the exceptions that are nested in it."""
 
 import os
+import re
 import traceback
 from collections.abc import Sequence
 from contextlib import suppress
@@ -9,6 +10,15 @@ _EXCEPTIONS_MAX = 8
 _NESTED_CHARACTERS_MAX = 600  # A node keeps 2,000 bytes, and a long outer message must not hide its cause.
 _TRACES_MAX = 3
 _MESSAGE_CHARACTERS_MAX = 2000
+_CREDENTIALS = [
+    re.compile(each, re.IGNORECASE | re.ASCII)
+    for each in (
+        r'(://)[^\s/"]+(?=@)',
+        r"""(authorization["']?[:=] ?["'\[]?(?:basic|bearer|token) )[\w.~+/=-]+""",
+        r"(\bbearer )(?![a-z]{1,15}\.?(?:[\s,:;=]|$))[\w.~+/=-]+",  # An ordinary word is no token.
+        r"""((?:password|passwd|secret|token|api[_-]?key|signature|[?&]key|[?&]sig)=["']?)[^\s&;,"')]+""",
+    )
+]
 SDK_FOLDER = os.path.dirname(__file__) + os.sep
 
 
@@ -17,6 +27,13 @@ def safe_str(value: object) -> str:
         return str(value)
     except BaseException:
         return f"<unprintable {type(value).__name__}>"
+
+
+def without_credentials(text: str) -> str:
+    """Masks the user info of URLs, bearer tokens, and parameters such as `password=`."""
+    for pattern in _CREDENTIALS:
+        text = pattern.sub(r"\1***", text)
+    return text
 
 
 def storable_text(text: str) -> str:
@@ -56,7 +73,7 @@ def _describe(error: BaseException, seen: list[BaseException]) -> str:
     cause = cause_of(error)
     if cause is not None and is_wanted(cause):
         nested += f"; caused by {_describe(cause, seen)}"
-    return _own_text(error)[: _NESTED_CHARACTERS_MAX if nested else None] + nested
+    return without_credentials(_own_text(error))[: _NESTED_CHARACTERS_MAX if nested else None] + nested
 
 
 def _own_text(error: BaseException) -> str:

@@ -3,16 +3,29 @@
 import logging
 from typing import TYPE_CHECKING, Any
 
-from ._error_text import safe_str
+from ._error_text import safe_str, with_causes, without_credentials
 
 if TYPE_CHECKING:
     from ._items import Item
 
+_ERROR_VALUES = ("error", "reason", "problem")
 _logger = logging.getLogger("querator")
 
 
 def log_info(message: str, **values: object) -> None:
     _log(logging.INFO, message, None, values)
+
+
+def _mask_traceback(record: logging.LogRecord) -> bool:
+    """A formatter prints `exc_text` if it is set. Error trackers still get the exception itself."""
+    if record.exc_info and (error := record.exc_info[1]) is not None:
+        texts = map(safe_str, with_causes(error))
+        if any(without_credentials(each) != each for each in texts):
+            record.exc_text = without_credentials(logging.Formatter().formatException(record.exc_info))
+    return True
+
+
+_logger.addFilter(_mask_traceback)
 
 
 def warn(message: str, cause: BaseException | None = None, **values: object) -> None:
@@ -36,6 +49,9 @@ def about(item: "Item[Any]") -> dict[str, Any]:
 def _log(level: int, message: str, cause: BaseException | None, values: dict[str, object]) -> None:
     """The value `stack` is printed on lines of its own."""
     stack = str(values.pop("stack", "")).splitlines()
+    values |= {
+        name: without_credentials(each) for name in _ERROR_VALUES if isinstance(each := values.get(name), str)
+    }
     text = " ".join(f"{name}={value!r}" for name, value in values.items())
     text += "".join(f"\n  {line if line.isprintable() else repr(line)}" for line in stack)
     template = message.replace("%", "%%") + ": %s"  # Sentry groups records by their template.

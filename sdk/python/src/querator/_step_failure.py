@@ -6,7 +6,7 @@ from collections.abc import Iterator, Sequence
 from dataclasses import dataclass, fields
 from typing import Any
 
-from ._error_text import safe_str, with_causes
+from ._error_text import safe_str, with_causes, without_credentials
 from ._journal import Json
 
 _STATUS_PATHS = (
@@ -79,7 +79,7 @@ def failure_of(error: BaseException, with_body: bool, handled: BaseException | N
     code = next((code for each in chain for code in _codes(each)), None)
     bodies = (body for each in chain for _, body in _found(each, _BODY_PATHS, str | bytes))
     body = next(bodies, None) if with_body else None
-    message = safe_str(error).partition("\n[SQL: ")[0]
+    message = without_credentials(safe_str(error).partition("\n[SQL: ")[0])
     return StepFailure(
         cut_text(type(error).__name__, _NAME_BYTES_MAX),
         cut_text(_QUERY.sub(r"\1", _USER_INFO.sub("", message)), _MESSAGE_BYTES_MAX),

@@ -5,7 +5,7 @@ from dataclasses import dataclass, field
 from typing import TYPE_CHECKING, Literal
 
 from ._durations import Duration, seconds
-from ._error_text import describe, leaves_of, safe_str, stack_trace
+from ._error_text import describe, leaves_of, safe_str, stack_trace, without_credentials
 from ._outputs import Done, Split
 from ._step_failure import StepFailure
 
@@ -103,7 +103,7 @@ class Counts:
 
 def error_text(verdict: Verdict) -> str:
     """The error as a node stores it. That of a retry includes the traceback."""
-    text = verdict.error.encode(errors="replace")
+    text = without_credentials(verdict.error).encode(errors="replace")
     if verdict.action == "retry" and verdict.cause is not None:
         text += stack_trace(verdict.cause, _ERROR_BYTES_MAX - len(text)).encode(errors="replace")
     return text[:_ERROR_BYTES_MAX].decode(errors="ignore").replace("\0", " ")

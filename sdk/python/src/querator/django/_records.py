@@ -12,6 +12,7 @@ from django.tasks import Task, TaskResult, TaskResultStatus
 from django.tasks.base import TaskError
 from django.utils import timezone
 
+from .._error_text import without_credentials
 from .._handles import HANDLE_KINDS, HandleKind
 from .._journal import DJANGO_HISTORY, Json
 from .._payloads import decode, to_json
@@ -78,7 +79,7 @@ class History:
 
 
 def task_error(error: BaseException) -> TaskError:
-    text = "".join(format_exception(error)).encode(errors="replace").decode()
+    text = without_credentials("".join(format_exception(error))).encode(errors="replace").decode()
     if len(text) > _TRACEBACK_CHARACTERS_MAX:
         half = _TRACEBACK_CHARACTERS_MAX // 2
         text = f"{text[:half]}\n  ...\n{text[-half:]}"
