@@ -39,11 +39,14 @@ def test_a_handle_refuses_the_alias_of_another_task(client, queue):
         wrong.result(60)
 
 
-def test_an_earlier_mode_warns_of_the_alias_of_another_task(client, queue, caplog):
+@pytest.mark.parametrize(
+    "works", [lambda job: job.cancel() == "cancelled", lambda job: job.signal("go").created]
+)
+def test_an_earlier_mode_warns_of_the_alias_of_another_task(client, queue, caplog, works):
     _, purge, welcome = two_tasks(client, queue, True)
     welcome.using(alias="ada").enqueue()
     warn_once.cache_clear()
-    assert purge.job(alias="ada").cancel() == "cancelled"
+    assert works(purge.job(alias="ada"))
     assert "give each task its own aliases" in caplog.text
 
 

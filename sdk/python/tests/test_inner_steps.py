@@ -10,6 +10,7 @@ import pytest
 from worlds import Effects, simulated
 
 from querator import Dead, Reject
+from querator._strict import warn_once
 
 
 def start(handler):
@@ -199,3 +200,28 @@ def test_a_task_group_inside_a_step_lets_its_other_steps_finish(error, attempts)
     effects = Effects()
     start(handle).result()
     assert effects == ["hotel", "card"] + ([] if isinstance(error, Reject) else ["card"])
+
+
+def test_a_step_in_a_pool_cannot_hide_an_error_that_stayed_in_a_future(pool):
+    def handle(item):
+        def pay():
+            wait([pool.submit(item.once, "card", lambda: 1 / 0)])
+
+        with ThreadPoolExecutor(1) as other:
+            other.submit(item.once, "pay", pay).result()
+
+    with pytest.raises(Dead, match=r"'card' has failed .* 'pay' was stored without it"):
+        start(handle).result()
+
+
+def test_an_earlier_mode_warns_of_a_caught_inner_error(caplog):
+    def handle(item):
+        def pay():
+            with suppress(ZeroDivisionError):
+                item.once("card", lambda: 1 / 0)
+
+        item.once("pay", pay)
+
+    warn_once.cache_clear()
+    simulated(handle).result()
+    assert "after the error of an inner step" in caplog.text

@@ -189,7 +189,7 @@ def test_a_signal_is_checked_by_its_sender():
 def test_an_unreadable_value_is_reported_with_its_field_and_without_its_data(wanted, stored, problem, method):
     worker = Worker("jobs", lambda item: getattr(item, method)("a", int, returns=wanted), strict="0.6")
     verdict = run_item(worker, 0, checkpoints={"a": stored})
-    assert (verdict.action, "private" in verdict.error) == ("release", False)
+    assert (verdict.action, verdict.delay, "private" in verdict.error) == ("release", 30, False)
     assert problem in verdict.error
 
 
@@ -332,3 +332,34 @@ def test_a_loop_that_returns_its_state_keeps_the_new_fields():
         simulation.client.signal("jobs", job.id, signal)
         simulation.run()
     assert simulation.client.result("jobs", job.id) == {"id": 0, "refunded": True}
+
+
+@pytest.mark.parametrize(
+    ("older", "initial", "retired", "has_waited"),
+    [
+        (lambda state: {"id": 1}, {"id": 0}, [], True),
+        (lambda state: state | {"id": 1}, {"id": 0}, [], False),
+        (lambda state: {"id": 1}, {"id": 0, "refunded": False}, [], False),
+        (lambda state: {"id": 1}, {"id": 0}, ["refunded"], False),
+    ],
+)
+def test_a_loop_without_a_type_cannot_erase_a_field_of_newer_code(older, initial, retired, has_waited):
+    def worker(advance, initial, retired=()):
+        def body(state):
+            if state["id"] == 1:
+                return state
+            current_item().wait_for("go")
+            return Again(advance(state))
+
+        return Worker("jobs", lambda item: Done(item.loop("a", body, initial, retired=retired)), strict="0.6")
+
+    newer = worker(lambda state: state | {"id": 1, "by": "newer"}, stored := {"id": 0, "refunded": True})
+    simulation = Simulation(newer)
+    job = simulation.client.produce("jobs", 0)
+    simulation.run()
+    simulation.client.signal("jobs", job.id, "go")
+    for deployed in worker(older, initial, retired), newer:
+        simulation.deploy(deployed)
+        simulation.run(60)
+    expected = {"id": 1, "refunded": True, "by": "newer"} if has_waited else older(stored)
+    assert simulation.client.result("jobs", job.id) == expected

@@ -8,6 +8,7 @@ from ._items import Item
 from ._joins import keep_last_results
 from ._outputs import Gather
 from ._step_call import StepCall
+from ._unread_rejections import require_all_read
 from ._unreadable import settle_unreadable
 
 
@@ -20,11 +21,14 @@ async def conclude(item: Item[Any], raised: BaseException | None, blocking: bool
             raised = await call.journal.rule.settle(call, raised)
             if isinstance(attempt.ending, Gather):
                 await keep_last_results(call)
-            elif attempt.async_calls and raised is None and attempt.ending is None:
-                attempt.async_calls.require_all_awaited(call)
+            elif raised is None and attempt.ending is None:
+                require_all_read(call)
+                if attempt.async_calls:
+                    attempt.async_calls.require_all_awaited(call)
         with suppress(Suspended):
             await settle_unreadable(call)
     if not attempt.observer:  # The tracebacks would keep the handler's variables in a reference cycle.
         call.journal.rule.take_errors()
     attempt.async_calls = None
+    call.journal.thread_rejections.clear()
     return raised

@@ -84,7 +84,7 @@ class Job(Generic[R_co]):
 
     def cancel(self, reason: str = "") -> CancelState:
         """Cancels the job and its parts (Celery: `revoke`)."""
-        job_id, alias = finish(self._target(blocking=True, is_cancel=True))
+        job_id, alias = finish(self._target(blocking=True))
         return self._tasks.client.cancel(self.queue, job_id, alias=alias, reason=reason)
 
     def signal(self, name: str, value: object = None) -> Signal:
@@ -121,7 +121,7 @@ class Job(Generic[R_co]):
 
     async def cancel_async(self, reason: str = "") -> CancelState:
         """`cancel` for asyncio."""
-        job_id, alias = await self._target(blocking=False, is_cancel=True)
+        job_id, alias = await self._target(blocking=False)
         return await self._tasks.async_client.cancel(self.queue, job_id, alias=alias, reason=reason)
 
     async def signal_async(self, name: str, value: object = None) -> Signal:
@@ -140,10 +140,10 @@ class Job(Generic[R_co]):
         job_id, alias = await self._target(blocking=False)
         return await self._tasks.async_client.reschedule(self.queue, job_id, delay, alias=alias)
 
-    async def _target(self, blocking: bool, is_cancel: bool = False) -> tuple[str, str]:
+    async def _target(self, blocking: bool) -> tuple[str, str]:
         """The id or alias for a call that changes the job. A checked alias is replaced, since it can move."""
         tasks, is_enforced = self._tasks, self._tasks._policy.since_0_6
-        if not (self.alias and self._task and (is_enforced or is_cancel)):
+        if not (self.alias and self._task):
             return self.id, self.alias
         try:
             if blocking:

@@ -11,6 +11,7 @@ from typing import TYPE_CHECKING, Any
 if TYPE_CHECKING:
     from ._error_rule import ErrorRule
     from ._step_call import RunningStep
+    from ._unread_rejections import ThreadRejection
 
 Json = dict[str, Any]
 Key = tuple[str, bool]
@@ -93,7 +94,10 @@ class Journal:
         """By name, the types that the handler has declared in `saved`."""
         self.blocking_step: tuple[RunningStep, list[Thread]] | None = None
         """The step that the handler's own thread is running, and the threads that are older than it."""
-        self.running_steps: set[RunningStep] = set()
+        self.running_steps: dict[RunningStep, None] = {}
+        """The oldest comes first."""
+        self.thread_rejections: dict[RunningStep | Round | None, list[ThreadRejection]] = {}
+        """The rejections that were raised in other threads, by the step or round that must read them."""
         self._written_count = 0
         self._written_bytes = 0
         self._by_round: dict[tuple[str, int], set[Key]] = {}

@@ -37,6 +37,11 @@ class Policy:
             if not isinstance(value := getattr(self, name), bool):
                 raise TypeError(f"{name} must be True or False, not {value!r}")
 
+    @property
+    def unreadable_delay(self) -> float:
+        """That of the other SDKs, unless the program has changed `unknown_kind_delay`."""
+        return 30 if self.unknown_delay == Policy.unknown_delay else self.unknown_delay
+
 
 def require_strictness(strict: object, name: str = "strict") -> Strictness:
     if isinstance(strict, bool):

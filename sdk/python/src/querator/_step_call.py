@@ -22,6 +22,7 @@ from ._parts import read_value
 from ._payloads import to_json
 from ._step_errors import StepErrors
 from ._stray_steps import has_reached
+from ._unread_rejections import require_all_read
 from ._verdicts import Reject
 
 if TYPE_CHECKING:
@@ -96,6 +97,8 @@ class RunningStep:
             await self.call.answer(running[0])
         if self.dropped_call is not None:
             self.call.reject_unawaited(self.dropped_call)
+        if self.inner_error() is None and not self.unwound:
+            require_all_read(self.call, self)
 
 
 def _is_unwinding(error: BaseException) -> bool:

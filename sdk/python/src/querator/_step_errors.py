@@ -12,7 +12,7 @@ from typing import TYPE_CHECKING, NamedTuple, NoReturn
 from ._attempt import StepRetry, Suspended
 from ._caught_errors import InheritedErrors
 from ._error_rule import ErrorRule, Rejected, after_last_attempt
-from ._error_text import describe, leaves_of, safe_str, storable_text
+from ._error_text import describe, leaves_of, safe_str, storable_text, without_credentials
 from ._journal import ATTEMPTS_PREFIX, Json, prefixed
 from ._log import warn_of
 from ._payloads import to_json
@@ -67,7 +67,7 @@ class StepErrors(ErrorRule):
             raise
         finally:
             with call.attempt.lock:
-                call.journal.running_steps.remove(step)
+                del call.journal.running_steps[step]
 
     def interrupt(self, call: StepCall, name: str, cause: BaseException) -> None:
         """Nobody knows whether an interrupted step has had its effect, so no fallback may follow it."""
@@ -158,7 +158,8 @@ async def _write(call: StepCall, name: str, record: Json) -> None:
 
 
 async def _reject(call: StepCall, name: str, own: Reject, handled: BaseException | None) -> Rejected:
-    text, source = storable_text(safe_str(own)), own if own.__cause__ is None else own.__cause__
+    text = storable_text(without_credentials(safe_str(own)))
+    source = own if own.__cause__ is None else own.__cause__
     if isinstance(source, Reject):
         failure = source.failure if source._stored else None
     else:

@@ -17,6 +17,7 @@ from ._payload_types import has_fields, has_handle, options_of
 from ._payloads import convert, parse_for, write_handles
 from ._step_call import StepCall
 from ._step_failure import read_failure
+from ._unread_rejections import watched
 from ._unreadable import leave_or_warn
 from ._values import annotation_of, argument_type, read_typed, require_json_type, return_type, write_value
 from ._verdicts import Reject, stored_rejection
@@ -104,7 +105,7 @@ class Codec:
     def read(self, stored: Json) -> Any:
         call, text = self.call, stored.get("value", "")
         if stored.get("rejected"):
-            raise self._rejection(text)
+            raise watched(call, self.name, self._rejection(text))
         checked, self._checked = self._checked, None
         if checked and checked[0] == text:
             return checked[1]

@@ -12,6 +12,7 @@ from ._policy import require_retired
 from ._step_call import RunningStep, StepCall
 from ._step_values import Codec, value_type
 from ._transactions import ask_for_transaction, require_no_transaction
+from ._unread_rejections import require_none_lost
 from ._values import require_json_type
 from ._verdicts import Reject
 
@@ -79,6 +80,8 @@ async def begin(call: StepCall, name: str, signal: bool = False, reusable: bool 
     call.claim(name, signal, reusable)
     if call.attempt.async_calls:
         call.attempt.async_calls.require_none_dropped(call)
+    if call.journal.thread_rejections:
+        require_none_lost(call)
     await call.load()
     if not call.enclosing:
         await call.journal.rule.flush(call)

@@ -8,6 +8,7 @@ therefore names the steps that may contain it, and the job cannot complete witho
 from __future__ import annotations
 
 import traceback
+from itertools import islice
 from typing import TYPE_CHECKING
 
 from ._journal import Json, Round
@@ -22,14 +23,12 @@ _OUTER_STEPS_MAX = 100
 
 
 def enter(step: RunningStep) -> list[RunningStep]:
-    """Notes a running step, and returns the steps that may contain it if it is stray.
-
-    Other stray steps do not count, because they are usually those of the same fan-out.
-    """
+    """Notes a running step, and returns the steps that may contain it if it is stray."""
     running = step.call.journal.running_steps
     with step.call.attempt.lock:
-        running.add(step)
-        return [each for each in running if not each.is_stray][:_OUTER_STEPS_MAX] if step.is_stray else []
+        outer_steps = list(islice(running, _OUTER_STEPS_MAX)) if step.is_stray else []
+        running[step] = None
+        return outer_steps
 
 
 def note_error(step: RunningStep, error: Exception, outer_steps: list[RunningStep]) -> Json:

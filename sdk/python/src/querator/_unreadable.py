@@ -25,14 +25,17 @@ T = TypeVar("T")
 
 _REASON_BYTES_MAX = 2000
 _EXPIRE_TIMEOUT_DEFAULT = "168h"
-_ADVICE = "deploy code that can read it: give a new field a default, or list a removed field as retired"
+_ADVICE = (
+    "deploy code that can read it: give a new field a default, read a renamed field under its old name too, "
+    "or list a field that no job needs as retired"
+)
 
 
 def leave_or_warn(call: StepCall, subject: str, problem: str, if_fresh: Reject | None = None) -> None:
     """Ends the attempt, whatever the handler catches. It returns only in the earlier modes."""
     reason = cut_text(f"{subject} does not fit this worker's code: {problem}", _REASON_BYTES_MAX)
     if call.attempt.policy.since_0_6:
-        call.fail(Unreadable(call.attempt.policy.unknown_delay, reason, if_fresh))
+        call.fail(Unreadable(call.attempt.policy.unreadable_delay, reason, if_fresh))
     warn_of_cause(f'strict="0.6" would give this job back; {_ADVICE}', call.item.kind, problem, reason)
 
 

@@ -13,6 +13,7 @@ from ._payloads import to_json
 from ._step_call import StepCall
 from ._steps import begin
 from ._strict import warn_once
+from ._unread_rejections import watched
 from ._values import read_typed, require_json_type
 from ._verdicts import SignalTimeout, stored_rejection
 
@@ -44,7 +45,8 @@ async def wait_for(call: StepCall, name: str, timeout: Duration | None, default:
     await _take(call, [name])
     if not arrived:
         if default is ...:
-            raise stored_rejection(f"the signal {name!r} did not arrive in time", SignalTimeout)
+            reason = f"the signal {name!r} did not arrive in time"
+            raise watched(call, name, stored_rejection(reason, SignalTimeout))
         return default
     value = read_signal(call.journal.records[name, True], wanted)
     if expects_bool and not isinstance(value, bool):
@@ -65,7 +67,8 @@ async def wait_for_any(call: StepCall, names: Sequence[str], timeout: Duration |
     winner = call.stored_value(step)
     await _take(call, [winner] if winner else names)
     if not winner:
-        raise stored_rejection(f"none of the signals {list(names)} arrived in time", SignalTimeout)
+        reason = f"none of the signals {list(names)} arrived in time"
+        raise watched(call, names[0], stored_rejection(reason, SignalTimeout))
     return winner, read_signal(call.journal.records[winner, True], Any)
 
 

@@ -80,7 +80,8 @@ class Worker:
         - `trace`: `parent` continues the producer's trace; `link` starts a new one that links to it.
         - `stack_traces`: false leaves the traceback out of the `error` of a failed item.
         - `unknown_kind_delay`: an item without a handler is given back with this delay instead of being
-          retried. It uses no attempt, so it survives a rolling deploy.
+          retried. It uses no attempt, so it survives a rolling deploy. An item whose values do not fit the
+          code waits for 30 seconds, or for this delay if it differs from the 10 seconds of `Tasks.worker`.
         - `prefetch`: how many items a busy worker may lease in advance, up to 1,000. In a crash, each loses
           an attempt. Leave it at 0 for a queue with a rate or concurrency limit.
         - `cancel_grace`: how long a cancelled handler has to end. After that, it is logged as stuck, or its

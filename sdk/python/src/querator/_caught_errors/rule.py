@@ -4,11 +4,13 @@ from __future__ import annotations
 
 from collections.abc import Callable
 from typing import TYPE_CHECKING
+from weakref import WeakSet
 
 from .._error_rule import ErrorRule, Rejected, after_last_attempt
 from .._error_text import describe, safe_str, storable_text
 from .._journal import ATTEMPTS_PREFIX, Round, prefixed
 from .._payloads import to_json
+from .._strict import warn_once
 from .._verdicts import GiveBack, Reject
 from . import guessing
 from .state import State
@@ -16,10 +18,16 @@ from .state import State
 if TYPE_CHECKING:
     from .._step_call import RunningStep, StepCall
 
+_CAUGHT_INSIDE = (
+    'a step continued after the error of an inner step, which fails both with strict="0.6"; '
+    "give the inner step attempts and catch Reject"
+)
+
 
 class CaughtErrors(ErrorRule):
     def __init__(self) -> None:
         self._state = State()
+        self._with_inner_errors: WeakSet[RunningStep] = WeakSet()
 
     async def execute(
         self, step: RunningStep, function: Callable[[], object], attempts: int | None
@@ -28,7 +36,7 @@ class CaughtErrors(ErrorRule):
         state.has_run_step = True
         errors_before = state.error_count
         try:
-            return await step.run(function)
+            value = await step.run(function)
         except Reject as rejection:
             return Rejected(storable_text(safe_str(rejection)))
         except Exception as error:
@@ -36,9 +44,14 @@ class CaughtErrors(ErrorRule):
             if attempts:
                 call.item.raise_if_cancelled()
                 return await _count_error(call, step.name, error, attempts)
-            if not call.enclosing:
+            if call.enclosing:
+                self._with_inner_errors.add(call.enclosing)
+            else:
                 guessing.note_error(state, call, step.name, error)
             raise
+        if step.has_inner_calls and step in self._with_inner_errors:
+            warn_once(_CAUGHT_INSIDE, queue=call.item.queue, kind=call.item.kind)
+        return value
 
     def replay(self, call: StepCall, name: str) -> None:
         guessing.raise_stored_error(self._state, call, name)
