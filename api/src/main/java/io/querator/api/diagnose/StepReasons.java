@@ -17,7 +17,8 @@ import java.util.Set;
 /// Explains which steps of a job have failed, and what its workers cannot read.
 final class StepReasons {
   static final String DEPLOY =
-      "Deploy code that can read it: give a new field a default, or list a removed field as retired.";
+      "Deploy code that can read it: give a new field a default, read a renamed field under its"
+          + " old name too, or list a field that no job needs as retired.";
 
   private static final int STEPS_MAX = 3;
   private static final Set<String> RUNNABLE =

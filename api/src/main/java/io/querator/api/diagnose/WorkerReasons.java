@@ -54,7 +54,8 @@ record WorkerReasons(
       " Check their logs and health probes, fix or cancel the jobs that hang, and restart them.";
   private static final String DEPLOY =
       "Workers give back an item whose kind or arguments they do not know. Check their logs, and"
-          + " deploy the missing handler, list a removed argument as retired, or cancel the item.";
+          + " deploy the missing handler, accept a renamed argument under its old name too,"
+          + " list a removed argument as retired, or cancel the item.";
 
   /// Completes the answer about a queue.
   void writeForQueue(
