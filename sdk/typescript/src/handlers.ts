@@ -6,8 +6,8 @@ import type { QueueOptions } from "./queues.js";
 import { checkRules, type StepRules, type Strictness } from "./strictness.js";
 import { UnknownArguments } from "./tasks/arguments.js";
 import { andThen } from "./tasks/schemas.js";
-import { Shape } from "./values/shape.js";
-import { describe, GiveBack, Reject, RetryLater } from "./verdicts.js";
+import { Shape, warnOfDroppedField } from "./values/shape.js";
+import { attempt, describe, GiveBack, Reject, RetryLater } from "./verdicts.js";
 
 /** Does the work for an item. Returning completes the item, unless it returns a `Split`; throwing retries it. */
 export type Handler<T = unknown> = (item: Item<T>) => unknown;
@@ -160,6 +160,12 @@ export class Router {
     if (route.shape && this.#rules.strict === "0.6") {
       const unknown = await route.shape.unknownFields(decode(item), item.payload);
       if (unknown.length > 0) throw new UnknownArguments(unknown);
+    } else if (route.shape) {
+      warnOfDroppedField(
+        "a payload",
+        attempt(() => decode(item)),
+        item.payload,
+      );
     }
     let returned: unknown;
     const from = async (index: number): Promise<unknown> => {

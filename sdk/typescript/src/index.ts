@@ -41,7 +41,15 @@ export {
 export { newAlias, type JobRef, type JobStatus, type CancelOptions, type CancelResult } from "./jobs.js";
 export type { JobPhase, SignalResult, RescheduleResult, OpenParts, OpenPart } from "./jobs.js";
 export { outboxRow, type OutboxRow } from "./outbox.js";
-export { GiveBack, Reject, RetryLater, type StepFailure, type Counts, type Verdict } from "./verdicts.js";
+export {
+  GiveBack,
+  Reject,
+  RetryLater,
+  type StepFailure,
+  type StepRejection,
+  type Counts,
+  type Verdict,
+} from "./verdicts.js";
 export {
   withBytes,
   withSchema,

@@ -1,3 +1,4 @@
+import { withoutCredentials } from "./credentials.js";
 import type { QueueLeaseItem } from "./messages.js";
 import { attempt, describe, isError, nestedIn } from "./verdicts.js";
 
@@ -48,18 +49,20 @@ export function logTo(logger: Logger, queues: readonly string[]): Log {
  * HTTP and database clients hold credentials and the parameters of queries.
  */
 function printable(thrown: unknown, seen = new Set<unknown>()): unknown {
+  if (typeof thrown === "string") return withoutCredentials(thrown);
   if (Object(thrown) !== thrown) return thrown;
   seen.add(thrown);
   const copy = attempt(() => {
     if (!isError(thrown)) return undefined;
     const isNew = (each: unknown) => each !== undefined && !seen.has(each) && seen.size < NESTED_MAX;
     const causes = nestedIn(thrown).flatMap((each) => (isNew(each) ? [printable(each, seen)] : []));
-    const { name, message, stack } = thrown;
+    const { name, stack } = thrown;
+    const message = withoutCredentials(String(thrown.message));
     const error =
       causes.length > 1
         ? new AggregateError(causes, message)
         : new Error(message, causes.length === 1 ? { cause: causes[0] } : {});
-    error.stack = stack;
+    error.stack = stack && withoutCredentials(stack);
     return Object.defineProperty(error, "name", { value: name, writable: true, configurable: true });
   });
   return copy ?? describe(thrown);

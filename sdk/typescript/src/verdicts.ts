@@ -1,5 +1,6 @@
 import { Buffer } from "node:buffer";
 import { inspect, types } from "node:util";
+import { withoutCredentials } from "./credentials.js";
 import type { Done, Split } from "./outputs.js";
 import { checkedMs } from "./time.js";
 
@@ -52,18 +53,38 @@ export interface StepFailure {
   body?: string;
 }
 
+/** A `Reject` that you have caught. */
+export interface StepRejection extends Reject {
+  /**
+   * With `strict: "0.6"`, a step's rejection has this in place of a cause. It describes the step's last error, or the cause
+   * of the `Reject` that its work threw, and is the same in the first run and in a replay.
+   */
+  failure?: StepFailure;
+}
+
+/** The first form applies to a value of type `unknown`, `any` or `Error`. The second leaves all others to the usual narrowing. */
+interface NarrowsToStepRejection {
+  <C extends { prototype: object }, V>(
+    this: C,
+    value: V | Caught<C["prototype"]>,
+    ...onlyIfUntyped: IsUntyped<V> extends true ? [] : [never]
+  ): value is Caught<C["prototype"]>;
+  (value: unknown): boolean;
+}
+
+type IsUntyped<V> = unknown extends V ? true : V extends Error ? (Error extends V ? true : false) : false;
+
+/** A subclass with members of its own stays as it is. */
+type Caught<R> = Required<Error> extends Required<R> ? StepRejection : R;
+
 /** The errors that were passed to `Reject` in place of a text. */
 const reasons = new WeakMap<Error, unknown>();
 
 /** Throw it to move the item to the dead-letter queue. A queue without a dead-letter queue deletes the item. */
-export class Reject<F = unknown> extends Error {
+export class Reject extends Error {
   override name = "Reject";
-  /**
-   * With `strict: "0.6"`, a step's rejection has this in place of a cause. It describes the step's last error, or the cause
-   * of the `Reject` that its work threw, and is the same in the first run and in a replay. It is a `StepFailure` after
-   * `instanceof Reject`, which makes `F` `any`, and in a `Reject<StepFailure>`. A subclass can give it a type of its own.
-   */
-  declare failure?: 0 extends 1 & F ? StepFailure : F;
+  /** Makes a caught error a `StepRejection`, from TypeScript 5.3. As a member, `failure` would clash with those of subclasses. */
+  declare static [Symbol.hasInstance]: NarrowsToStepRejection;
 
   /** `reason` is a text or the error that you caught. */
   constructor(reason: unknown = "", options?: { cause?: unknown }) {
@@ -105,7 +126,8 @@ export function verdictOf(thrown: unknown): Verdict {
 }
 
 function requested(thrown: unknown): Verdict | undefined {
-  if (thrown instanceof RetryLater) return { action: "retry", delayMs: delayOf(thrown), error: String(thrown.message) };
+  if (thrown instanceof RetryLater)
+    return { action: "retry", delayMs: delayOf(thrown), error: withoutCredentials(String(thrown.message)) };
   if (thrown instanceof GiveBack) return { action: "release", delayMs: delayOf(thrown) };
   if (thrown instanceof Reject) return { action: "reject", error: withNested(String(thrown.message), thrown) };
   const members = membersOf(thrown);
@@ -164,8 +186,8 @@ function withNested(text: string, outermost: unknown): string {
       if (!text.endsWith(innerText)) texts.push(innerText);
     }
   }
-  if (texts.length === 1) return text;
-  return texts.map((each) => each.slice(0, OUTER_CHARACTERS_MAX)).join("; caused by ");
+  if (texts.length === 1) return withoutCredentials(text);
+  return texts.map((each) => withoutCredentials(each).slice(0, OUTER_CHARACTERS_MAX)).join("; caused by ");
 }
 
 /** `error` and `suppressed` are those of a `SuppressedError`, which `using` throws. */

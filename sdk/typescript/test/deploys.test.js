@@ -2,12 +2,12 @@
 import assert from "node:assert/strict";
 import { once } from "node:events";
 import { test } from "node:test";
-import { QueratorError, RetryLater, Tasks, TaskWorker } from "querator";
+import { Again, QueratorError, RetryLater, Tasks, TaskWorker, withSchema } from "querator";
 import { FakeQueue, runItem } from "querator/testing";
 import * as v from "valibot";
 import { z } from "zod";
 import { nodeTest, processWarnings, recorder, until } from "./support.js";
-import { taskTest } from "./worlds.js";
+import { deployable, taskTest } from "./worlds.js";
 
 const define = (options, strict = true) =>
   new Tasks("shop", { strict, client: new FakeQueue().client }).task("purge", options);
@@ -190,4 +190,50 @@ test("mistakes in a task's options are refused", () => {
   assert.throws(() => define({ maxRuntimeMs: 0 }), /maxRuntimeMs must/);
   assert.throws(() => define({ retryDelayMs: 5, retryDelayMaxMs: 1 }), /retryDelayMaxMs must/);
   assert.throws(() => new TaskWorker([define().handler(String), define().handler(Number)]), /already has a handler/);
+});
+
+test("a loop without a schema cannot erase a field of newer code", async () => {
+  const version = (next, initial, options) => (item) =>
+    item.loop(
+      "a",
+      (state) => (state.n ? state : item.waitFor("go").then(() => new Again(next(state)))),
+      initial,
+      options,
+    );
+  const [copies, erases] = [(state) => ({ ...state, n: 1 }), () => ({ n: 1 })];
+  for (const [corrected, result] of [
+    [version(copies, { n: 0 }), { n: 1, refunded: true }],
+    [version(erases, { n: 0, refunded: false }), { n: 1 }],
+    [version(erases, { n: 0 }, { retired: ["refunded"] }), { n: 1 }],
+  ]) {
+    const { job, deploy } = await deployable();
+    await deploy(version(copies, { n: 0, refunded: true }));
+    await job.signal("go");
+    assert.match((await deploy(version(erases, { n: 0 }))).unreadable, /the loop 'a' .*refunded is unknown/);
+    await deploy(corrected);
+    assert.deepEqual(await job.result(), result);
+  }
+});
+
+test("the earlier modes warn of a field that a schema drops", async (t) => {
+  const [warnings, schema] = [processWarnings(t), z.object({ id: z.number() })];
+  assert.equal(
+    (
+      await runItem(
+        withSchema(schema, () => {}),
+        { id: 1, dryRun: true },
+      )
+    ).action,
+    "complete",
+  );
+  assert.equal(
+    (
+      await runItem(
+        new Tasks("q").task("t", { result: schema }).handler(() => ({ id: 1, tax: 2 })),
+        {},
+      )
+    ).action,
+    "complete",
+  );
+  await until(() => /payload leaves out dryRun.*result leaves out tax/.test(warnings.join()));
 });

@@ -1,9 +1,11 @@
 // What a worker logs and stores of the errors of real HTTP clients.
 import assert from "node:assert/strict";
+import { readFileSync } from "node:fs";
 import { test } from "node:test";
 import { format } from "node:util";
 import axios from "axios";
 import { Reject } from "querator";
+import { runItem } from "querator/testing";
 import { listen, nodeTest, processWarnings, recorder, until } from "./support.js";
 import { deployable } from "./worlds.js";
 
@@ -26,6 +28,8 @@ nodeTest("neither the console nor the node gets a request's credentials", async 
     new Reject("declined", { cause: error.response }),
     { failed: [error] },
     error.response,
+    await fetch(url.replace("//", `//ada:${TOKEN}@`)).catch((thrown) => thrown),
+    await fetch(url, { headers: { authorization: `Bearer ${TOKEN}\n1` } }).catch((thrown) => thrown),
     await fetch(url, { headers }),
   ];
   for (const level of ["warn", "error"]) t.mock.method(console, level, (...values) => lines.push(format(...values)));
@@ -64,6 +68,14 @@ async function failureOf(work, options) {
   assert.doesNotMatch(JSON.stringify(records), new RegExp(TOKEN));
   return seen[0].failure;
 }
+
+test("the credentials in an error's text are masked as in the other SDKs", async () => {
+  const { masked, unchanged } = JSON.parse(readFileSync(new URL("../../../tests/credentials.json", import.meta.url)));
+  for (const [text, stored] of [...masked, ...unchanged.map((each) => [each, each])]) {
+    assert.equal((await runItem(() => Promise.reject(new Error(text)), 1)).error, `Error: ${stored}`);
+  }
+  assert.equal((await failureOf(() => Promise.reject(new Error(headers.authorization)))).message, "Bearer ***");
+});
 
 test("a Reject describes the error of Axios", async (t) => {
   const { charge } = await declining(t);

@@ -100,11 +100,12 @@ for (const [name, work] of Object.entries({
 }
 
 for (const [ending, end] of Object.entries({ returns: () => 1, fails: fail, rejects: refuse })) {
-  test(`a step that loses a race and then ${ending} rejects the job`, async () => {
+  test(`a step whose function loses a race and then ${ending} rejects the job`, async () => {
     const race = async (item) => {
       let respond;
       const response = new Promise((resolve) => (respond = resolve));
-      await Promise.race([item.once("card", () => response.then(end)), nextTurn()]);
+      const charge = async () => await item.once("card", () => response.then(end));
+      await Promise.race([charge(), nextTurn()]);
       await item.once("invoice", () => 1);
       setImmediate(respond);
     };
@@ -115,6 +116,72 @@ for (const [ending, end] of Object.entries({ returns: () => 1, fails: fail, reje
   });
 }
 
+test("a race with a step is refused before the step or its fallback runs", async (t) => {
+  const warnings = processWarnings(t);
+  for (const combinator of ["race", "any"]) {
+    const effect = t.mock.fn();
+    const work = async (item) => {
+      await Promise[combinator]([item.once("card", effect), nextTurn()]).catch(String);
+      await item.once("invoice", effect);
+    };
+    const { action, error } = await run(work);
+    assert.match(`${action}: ${error}`, /^reject: .*race.*inside the step 'card'/);
+    assert.equal(effect.mock.callCount(), 0);
+    assert.equal((await runItem(work, 1)).action, "complete");
+  }
+  await until(() => /would refuse.*race/.test(warnings.join()));
+});
+
+for (const [ending, forget] of [
+  ["complete", (item, later) => item.once("charge", later(String))],
+  ["retry", (item, later) => item.once("charge", later(fail))],
+  ["release", (item, later) => item.once("charge", later(fail), { attempts: 2 })],
+  ["reject", (item, later) => item.once("charge", later(refuse))],
+]) {
+  test(`the next step waits for a step whose await was forgotten: ${ending}`, async (t) => {
+    processWarnings(t);
+    const effects = [];
+    const later = (end) => () =>
+      nextTurn()
+        .then(nextTurn)
+        .then(() => end(effects.push("charge")));
+    const order = async (item) => {
+      forget(item, later);
+      return item.once("ship", () => effects.push("ship"));
+    };
+    for (const work of [
+      order,
+      (item) => item.once("outer", () => order(item)),
+      (item) => item.loop("a", () => order(item), 0),
+    ]) {
+      assert.equal((await run(work)).action, ending);
+      assert.deepEqual(effects.splice(0), ending === "complete" ? ["charge", "ship"] : ["charge"]);
+    }
+  });
+}
+
+test("no step overtakes a forgotten pause, but a step can request an expected signal", async (t) => {
+  processWarnings(t);
+  const mail = t.mock.fn();
+  assert.equal((await run((item) => item.pause("a", 60_000) && item.once("mail", mail))).action, "reject");
+  assert.equal(mail.mock.callCount(), 0);
+  const asking = async (item) => {
+    const approval = item.waitFor("approval");
+    await item.once("mail", mail);
+    await approval;
+  };
+  assert.deepEqual([(await run(asking)).action, mail.mock.callCount()], ["split", 1]);
+});
+
+test("the earlier modes warn of an inner error only if its step has caught it", async (t) => {
+  const warnings = processWarnings(t);
+  await runItem((item) => item.once("outer", () => item.once("a", fail)), 1);
+  await nextTurn();
+  assert.doesNotMatch(warnings.join(), /inner step/);
+  await runItem((item) => item.once("outer", () => item.once("a", fail).catch(String)), 1);
+  await until(() => /error of an inner step/.test(warnings.join()));
+});
+
 test("inner steps can race, and Promise.all can end at a rejection", async () => {
   const steps = (item, first) => [item.once("a", first), item.once("b", () => nextTurn().then(nextTurn))];
   assert.equal((await run((item) => item.once("outer", () => Promise.race(steps(item, String))))).action, "complete");
@@ -123,10 +190,9 @@ test("inner steps can race, and Promise.all can end at a rejection", async () =>
 
 test("a forgotten await causes a warning even if its step succeeds", async (t) => {
   const warnings = processWarnings(t);
-  const order = (awaitsLater) => async (item) => {
-    const charge = item.once("charge", String);
-    await item.once("ship", () => nextTurn());
-    if (awaitsLater) await charge;
+  const order = (awaitsAll) => async (item) => {
+    const steps = ["charge", "mail", "ship"].map((name) => item.once(name, () => nextTurn()));
+    for (const step of awaitsAll ? steps : steps.slice(-1)) await step;
   };
   await runItem(order(true), 1, { strict, kind: "careful" });
   await runItem(order(false), 1, { strict, kind: "careless" });
@@ -135,7 +201,7 @@ test("a forgotten await causes a warning even if its step succeeds", async (t) =
 
 test("a call can be awaited later, and a wait can be caught", async () => {
   const later = async (item) => {
-    const calls = [item.once("a", refuse), Promise.all([item.once("b", refuse)])];
+    const calls = [item.once("a", String), Promise.all([item.once("b", refuse)])];
     await item.once("c", () => nextTurn().then(nextTurn));
     await Promise.allSettled(calls);
   };

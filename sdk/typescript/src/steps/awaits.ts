@@ -6,24 +6,7 @@ import { warnOnce } from "../warnings.js";
 import type { Caller } from "./branches.js";
 import type { StepContext } from "./context.js";
 import { isUnhandled, mayStayUnhandled } from "./unhandled.js";
-
-/** `await` calls the `then` of a subclass, which it skips for a plain promise. */
-class Watched extends Promise<unknown> {
-  declare awaited?: boolean;
-  declare fulfilled?: boolean;
-
-  static override get [Symbol.species]() {
-    return Promise;
-  }
-
-  override then<A, B>(
-    fulfilled?: ((value: unknown) => A | PromiseLike<A>) | null,
-    rejected?: ((error: unknown) => B | PromiseLike<B>) | null,
-  ): Promise<A | B> {
-    this.awaited = true;
-    return super.then(fulfilled, rejected);
-  }
-}
+import { Watched } from "./watched.js";
 
 interface Rejected {
   name: unknown;
@@ -31,11 +14,19 @@ interface Rejected {
   error: unknown;
 }
 
+interface Started {
+  name: string;
+  /** Resolves when a step has ended. A pause has none, because it ends only after the other calls. */
+  ended?: Promise<unknown>;
+}
+
 /** Finds the calls whose outcomes a handler, round or step has not seen, because of a forgotten `await` or a race. */
 export class Awaits {
   readonly #rejected = new WeakMap<object, Rejected[]>();
   /** The names of the steps whose values have not reached their caller yet. */
   readonly #unseen = new WeakMap<object, Map<Watched, string>>();
+  /** The steps and pauses that may still lack an `await`, in the order of their calls. */
+  readonly #started = new WeakMap<object, Map<Watched, Started>>();
 
   constructor(private readonly context: StepContext) {}
 
@@ -56,13 +47,31 @@ export class Awaits {
   /** Like `watch`, for a step that must end before its caller. Inner steps may race, because the winner is stored. */
   watchStep(name: string, outcome: Watched): Promise<never> {
     const { insideStep, caller } = this.context.branches;
+    this.#noteStart(outcome, { name, ended: outcome.catch(() => undefined) });
     if (insideStep) return this.watch(name, outcome);
+    outcome.onRace = () => this.#refuseRace(name);
     const unseen = this.#unseen.get(caller) ?? new Map<Watched, string>();
     this.#unseen.set(caller, unseen.set(outcome, name));
     return this.watch(name, outcome, () => {
       if (outcome.awaited) unseen.delete(outcome);
       else outcome.fulfilled = true;
     });
+  }
+
+  watchPause(name: string, outcome: Promise<never>): Promise<never> {
+    this.#noteStart(outcome, { name });
+    return outcome;
+  }
+
+  /**
+   * Call it before the work of a step. An awaited step does not overtake a step or pause that nobody has awaited, so a
+   * forgotten `await` cannot ship an order before its charge has failed.
+   */
+  holdBack(step: Watched): Promise<void> | undefined {
+    const { caller } = this.context.branches;
+    if (!step.awaited || !this.#unawaitedBefore(step, caller)) return undefined;
+    this.#warnOfUnawaited();
+    return this.context.isCurrent ? this.#awaitEarlier(step, caller) : undefined;
   }
 
   /** Call it when a handler, round or step has returned. It waits for that caller's calls, and then checks them. */
@@ -99,10 +108,58 @@ export class Awaits {
     if (this.context.branches.halt || this.#rejected.has(caller)) return undefined;
     for (const [{ awaited, fulfilled }, name] of this.#unseen.get(caller) ?? []) {
       if (awaited && !fulfilled) return name;
-      if (awaited) continue;
-      const { kind, queue } = this.context.item;
-      warnOnce(`a handler of '${kind || queue}' did not await a step, so later steps run even if it fails; await it`);
+      if (!awaited) this.#warnOfUnawaited();
     }
     return undefined;
+  }
+
+  #noteStart(outcome: Watched, call: Started): void {
+    const { caller } = this.context.branches;
+    this.#started.set(caller, (this.#started.get(caller) ?? new Map<Watched, Started>()).set(outcome, call));
+  }
+
+  #unawaitedBefore(step: Watched, caller: Caller): [Watched, Started] | undefined {
+    const started = this.#started.get(caller);
+    if (!started?.has(step)) return undefined;
+    for (const [outcome, call] of started) {
+      if (outcome === step) break;
+      if (!outcome.awaited) return [outcome, call];
+      started.delete(outcome);
+    }
+    return undefined;
+  }
+
+  async #awaitEarlier(step: Watched, caller: Caller): Promise<void> {
+    const { branches, item } = this.context;
+    for (let earlier; (earlier = this.#unawaitedBefore(step, caller));) {
+      const [outcome, { name, ended }] = earlier;
+      await (ended ?? nextTurn());
+      item.signal.throwIfAborted();
+      if (caller.failed) throw caller.failed.error;
+      const rejected = this.#rejected.get(caller)?.find((each) => each.outcome === outcome);
+      if (rejected && branches.halt) throw branches.halt;
+      if (!outcome.awaited && (rejected || !ended)) {
+        throw branches.reject(
+          "a step or pause was not awaited before the next step; await it, or pass both to Promise.all or " +
+            `Promise.allSettled ('${name}'${rejected ? `: ${describe(rejected.error)}` : ""})`,
+        );
+      }
+      this.#started.get(caller)!.delete(outcome);
+    }
+  }
+
+  /** The loser could not be stopped, and a replay could have another winner. */
+  #refuseRace(name: string): void {
+    const problem = "a step takes part in a race; put Promise.race, Promise.any or a timeout inside the step";
+    if (this.context.isCurrent) this.context.branches.reject(`${problem} '${name}'`);
+    else refuseOrWarn(false, problem);
+  }
+
+  #warnOfUnawaited(): void {
+    const { kind, queue } = this.context.item;
+    warnOnce(
+      `a handler of '${kind || queue}' did not await a step or pause before it continued; await it, or use Promise.all ` +
+        "to run it beside others",
+    );
   }
 }

@@ -23,6 +23,7 @@ interface RunningStep extends Caller {
   parent?: RunningStep;
   halt?: Error;
   abandon?: (thrown: Error) => void;
+  onSuccess?: () => void;
   hasCalled?: boolean;
   ended?: boolean;
   /** The names that its work has claimed. */
@@ -155,6 +156,7 @@ export class Branches {
       if (finish && step.hasCalled) await finish(step);
       if (step.halt) throw step.halt;
       if (step.failed) throw step.failed.error;
+      step.onSuccess?.();
       return value;
     } catch (thrown) {
       while (this.joinsInnerSteps && step.running.size > 0) await Promise.all(step.running);
@@ -170,6 +172,12 @@ export class Branches {
     const step = this.#joiningStep;
     if (step) step.failed ??= { error };
     return step !== undefined;
+  }
+
+  /** Calls `react` if the work of the caller's step returns. */
+  ifStepSucceeds(react: () => void): void {
+    const step = this.#place?.step;
+    if (step) step.onSuccess = react;
   }
 
   runRound(scope: Scope, body: () => unknown): unknown {

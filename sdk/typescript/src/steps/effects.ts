@@ -20,7 +20,12 @@ export class Effects {
 
   constructor(private readonly context: StepContext) {}
 
-  async once(name: string, work: Work, options: StepOptions & ValueOptions): Promise<unknown> {
+  async once(
+    name: string,
+    work: Work,
+    options: StepOptions & ValueOptions,
+    holdBack: () => Promise<void> | undefined,
+  ): Promise<unknown> {
     if (typeof work !== "function") throw new TypeError(`the step '${name}' needs a function, such as () => charge()`);
     checkOptions("the options of once", options, ONCE_OPTIONS);
     const { attempts } = options;
@@ -28,7 +33,10 @@ export class Effects {
       throw new RangeError(`attempts must be a whole number of 1 or more, not ${attempts}`);
     }
     const shape = new Shape(options);
-    return this.step(name, shape, (call) => this.execute(call, work, shape, attempts));
+    return this.step(name, shape, (call) => {
+      const execute = () => this.execute(call, work, shape, attempts);
+      return holdBack()?.then(execute) ?? execute();
+    });
   }
 
   /** Replays the outcome of a step. If there is none, `run` must store one. */

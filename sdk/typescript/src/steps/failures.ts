@@ -1,6 +1,7 @@
 // Reduces the errors of HTTP and database clients to plain data.
 import { Buffer } from "node:buffer";
 import { types } from "node:util";
+import { withoutCredentials } from "../credentials.js";
 import { isObject, isPlainObject, valueAt } from "../values/objects.js";
 import { attempt, describe, ERROR_BYTES_MAX, isError, withCauses, type StepFailure } from "../verdicts.js";
 
@@ -30,7 +31,7 @@ export function failureOf(thrown: unknown, withBody = false): StepFailure {
   const status = find(STATUS_PATHS, statusOf);
   return {
     type: cut(type, NAME_BYTES_MAX),
-    message: withoutSecretsOfUrls(cut(message)),
+    message: withoutSecretsOfUrls(cut(withoutCredentials(message))),
     status,
     code: find(CODE_PATHS, codeOf),
     body: withBody && status ? find(BODY_PATHS, bodyOf) : undefined,

@@ -1,5 +1,6 @@
+import { withoutCredentials } from "../credentials.js";
 import { backOffMs } from "../limits.js";
-import { causeOf, describe, GiveBack, Reject, RetryLater, type StepFailure } from "../verdicts.js";
+import { causeOf, describe, GiveBack, Reject, RetryLater, type StepFailure, type StepRejection } from "../verdicts.js";
 import type { StepContext } from "./context.js";
 import { StoredCopies } from "./earlier-modes/stored-copies.js";
 import { overridesHandler, StepRetry } from "./endings.js";
@@ -62,7 +63,7 @@ export class StepErrors implements ErrorRules {
   }
 
   async #rejected(call: StepCall, thrown: Reject): Promise<string> {
-    const [rejection, failure] = [shortened(thrown.message), this.#failureBehind(thrown)];
+    const [rejection, failure] = [shortened(withoutCredentials(thrown.message)), this.#failureBehind(thrown)];
     if (failure) await this.#write(call, { ...this.#recordOf(call, thrown), failure, rejection });
     return rejection;
   }
@@ -70,7 +71,7 @@ export class StepErrors implements ErrorRules {
   #failureBehind(thrown: Reject): StepFailure | undefined {
     const { rejections, links } = this.context;
     const cause = rejections.has(thrown) ? thrown : causeOf(thrown);
-    if (rejections.has(cause as object)) return (cause as Reject<StepFailure>).failure;
+    if (rejections.has(cause as object)) return (cause as StepRejection).failure;
     return cause === undefined || cause === null ? undefined : failureOf(cause, links.rules.failureBody);
   }
 

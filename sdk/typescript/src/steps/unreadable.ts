@@ -36,7 +36,8 @@ export async function recordUnreadable(context: StepContext, thrown: Unreadable 
   }
   if (keeps) await records.note({ name: UNREADABLE }, { reason, since, progress } satisfies UnreadableRecord);
   links.warn(
-    `${reason}; deploy code that can read it: give a new field a default, or list a removed field as retired`,
+    `${reason}; deploy code that can read it: give a new field a default, read a renamed field under its old name ` +
+      "too, or list a field that no job needs as retired",
     {},
   );
   return ending;

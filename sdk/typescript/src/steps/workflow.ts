@@ -24,14 +24,18 @@ export class Workflow {
     this.steps = {
       once: (name: string, work: () => unknown, options = {}) => {
         this.#warnIfLate();
-        const outcome = context.branches.start(() => effects.once(name, work, options));
+        const holdBack = () => context.awaits.holdBack(outcome);
+        const outcome: Promise<unknown> = context.branches.start(() => effects.once(name, work, options, holdBack));
         return context.awaits.watchStep(name, outcome);
       },
       save: (name, value, options = {}) => this.#start(name, () => effects.save(name, value, options)),
       saved: (name: string, fallback: unknown, options: object = {}) =>
         this.#start(name, () => effects.saved(name, fallback, options)),
       pause: (name: string, until: number | Date, options: object = {}) =>
-        this.#wait(name, () => this.#waits.pause(name, until, options)),
+        context.awaits.watchPause(
+          name,
+          this.#wait(name, () => this.#waits.pause(name, until, options)),
+        ),
       waitFor: (name, options = {}) => this.#wait(name, () => this.#waits.waitFor(name, options)),
       waitForAny: (names, options = {}) => this.#wait(names, () => this.#waits.waitForAny(names, options)),
       gather: (name: string, parts: Iterable<NextItem>, options = {}) =>

@@ -5,7 +5,7 @@ import { readValue } from "../parts.js";
 import { refuseOrWarn, type Strictness } from "../strictness.js";
 import { attempt, describe, Reject } from "../verdicts.js";
 import { changesIn, checkWritable, firstChange, firstUnrestored } from "./changes.js";
-import type { Shape } from "./shape.js";
+import { warnOfDroppedField, type Shape } from "./shape.js";
 
 /** Checks the memo, the follow-ups and the parts, and with `hasPlainResult` also the result. */
 export function checkPlainValues(output: Done | Split, hasPlainResult: boolean, strict: Strictness | undefined): void {
@@ -29,7 +29,9 @@ export async function checkResult(result: unknown, shape: Shape, strict: Strictn
     // A result that cannot be stored is dropped or rejected later.
     const written = attempt(() => ({ text: writeValue("result", result) }));
     if (!written) return;
-    const output = await shape.validate(readValue(written.text));
+    const input = readValue(written.text);
+    const output = await shape.validate(input);
+    warnOfDroppedField("a result", input, output);
     return refuseOrWarn(
       strict,
       attempt(() => firstUnrestored(changesIn(result ?? null), output)),

@@ -1,5 +1,7 @@
 import type { ValueOptions } from "../checkpoints.js";
 import { andThen, validate, type StandardSchema } from "../tasks/schemas.js";
+import { attempt } from "../verdicts.js";
+import { warnOnce } from "../warnings.js";
 import { coercedNull, firstUnrestored, problemText, type Change } from "./changes.js";
 import { isPlainObject, pathText } from "./objects.js";
 import { hasEffect, missingFields, unreadFields } from "./unknown-fields.js";
@@ -88,6 +90,16 @@ export class Shape<T = unknown> {
     const keys = path.filter((key) => typeof key === "string");
     return this.#retired.some((field) => field.every((key, index) => key === keys[index]));
   }
+}
+
+/** For the earlier modes, which must not run a schema more often than before. A schema may also have renamed the field. */
+export function warnOfDroppedField(what: string, input: unknown, output: unknown): void {
+  const [field] = attempt(() => missingFields(input, output)) ?? [];
+  if (!field) return;
+  warnOnce(
+    `the schema of ${what} leaves out ${field}, which strict: "0.6" refuses unless the schema reads it; ` +
+      "remove it, or add it to the schema",
+  );
 }
 
 export function unknownText(names: string[]): string {

@@ -1,6 +1,6 @@
 // Right programs compile. A line after `@ts-expect-error` is a wrong program, and tsc fails if it accepts that line.
 import { Again, Done, Reject, Tasks, TaskWorker, withSchema, Worker } from "querator";
-import type { Failed, Handler, Item, Job, JobItem, StepFailure } from "querator";
+import type { Failed, Handler, Item, Job, JobItem, RetryLater, StepFailure } from "querator";
 import { FakeQueue } from "querator/testing";
 import * as v from "valibot";
 import { z } from "zod";
@@ -139,6 +139,23 @@ class Declined extends Reject {
 }
 export const rejection: Reject = new Declined();
 if (caught instanceof Declined) has<string>()(caught.failure);
+class Hidden extends Reject {
+  private failure = 1;
+  explain = () => this.failure;
+}
+class Computed extends Reject {
+  get failure(): boolean {
+    return true;
+  }
+}
+if (caught instanceof Hidden) has<Hidden>()(caught);
+if (caught instanceof Computed) has<boolean>()(caught.failure);
+declare const outcome: Hidden | Reject | number;
+if (!(outcome instanceof Reject)) has<number>()(outcome);
+declare const request: Reject | RetryLater;
+if (!(request instanceof Reject)) has<number>()(request.delayMs);
+export const errors: Reject[] = [new Hidden(), new Computed(), new Error()];
+void Promise.resolve().catch((thrown) => thrown instanceof Reject && has<StepFailure | undefined>()(thrown.failure));
 export const mock: Failed<null> = {
   id: "1",
   reason: "rejected",

@@ -10,6 +10,10 @@ import { shortened } from "../failures.js";
 import type { Scope } from "../scope.js";
 import { CaughtErrors } from "./caught-errors.js";
 
+const CAUGHT_INSIDE =
+  'a step continued after the error of an inner step, which fails both with strict: "0.6"; ' +
+  "give the inner step attempts and catch Reject";
+
 export class EarlierRules implements ErrorRules, Tracker {
   readonly tracker: Tracker = this;
   readonly #caught: CaughtErrors;
@@ -30,7 +34,8 @@ export class EarlierRules implements ErrorRules, Tracker {
     if (attempts !== undefined) return this.#count(call, thrown, attempts);
     // The handler can no longer react to this error, and a wait must not hide it.
     if (branches.halt) throw branches.fail(thrown);
-    if (!branches.insideStep) this.#caught.note(call, thrown);
+    if (branches.insideStep) branches.ifStepSucceeds(() => warnOnce(CAUGHT_INSIDE));
+    else this.#caught.note(call, thrown);
     throw thrown;
   }
 

@@ -1,0 +1,34 @@
+/** The promise of a call. It notes what the handler does with it. */
+export class Watched extends Promise<unknown> {
+  declare awaited?: boolean;
+  declare fulfilled?: boolean;
+  /** Called when the promise is passed to `Promise.race` or `Promise.any`. */
+  declare onRace?: () => void;
+
+  static {
+    // `await`, `then` and the combinators all read this first. With this answer, a combinator calls `then` directly.
+    Object.defineProperty(this.prototype, "constructor", {
+      get(this: Watched) {
+        if (this !== Watched.prototype) this.awaited = true;
+        return Promise;
+      },
+    });
+  }
+
+  override then<A, B>(
+    fulfilled?: ((value: unknown) => A | PromiseLike<A>) | null,
+    rejected?: ((error: unknown) => B | PromiseLike<B>) | null,
+  ): Promise<A | B> {
+    if (this.onRace && fulfilled && rejected && isCalledByRace()) this.onRace();
+    return super.then(fulfilled, rejected);
+  }
+}
+
+/** Only the caller of `then` tells a race from `Promise.all`. */
+function isCalledByRace(): boolean {
+  const [trace, limit] = [{ stack: "" }, Error.stackTraceLimit];
+  Reflect.set(Error, "stackTraceLimit", 1);
+  Error.captureStackTrace(trace, Reflect.get(Watched.prototype, "then"));
+  Reflect.set(Error, "stackTraceLimit", limit);
+  return /\bat (Promise|Function)\.(race|any) /.test(trace.stack);
+}
