@@ -58,6 +58,13 @@ def test_a_failure_is_on_its_span(span):
     assert span("process test").attributes["error.type"] == "KeyError"
 
 
+def test_a_span_has_no_credentials(span):
+    run_item(lambda item: {}[item.payload], "redis://:hunter2@cache")
+    [event] = span("process test").events
+    assert event.attributes["exception.message"] == "'redis://***@cache'"
+    assert "hunter2" not in event.attributes["exception.stacktrace"]
+
+
 def test_counts_sent_items(monkeypatch):
     reader = InMemoryMetricReader()
     monkeypatch.setattr(metrics._internal, "_METER_PROVIDER", MeterProvider(metric_readers=[reader]))

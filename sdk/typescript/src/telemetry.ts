@@ -1,5 +1,6 @@
 // Spans and metrics by OpenTelemetry's messaging conventions. All their names are in this file.
 import type * as Otel from "@opentelemetry/api";
+import { withoutCredentials } from "./credentials.js";
 import type { Item } from "./items.js";
 import { readContext, writeContext, type Carrier } from "./trace-context.js";
 import { describe, GiveBack, RetryLater } from "./verdicts.js";
@@ -72,7 +73,13 @@ function recordFailure(api: typeof Otel, span: Otel.Span, labels: Otel.Attribute
   if (error instanceof GiveBack || error instanceof RetryLater) return;
   labels["error.type"] = error instanceof Error ? error.name : "_OTHER";
   span.setAttributes(labels).setStatus({ code: api.SpanStatusCode.ERROR });
-  span.recordException(error instanceof Error ? error : describe(error));
+  span.recordException(error instanceof Error ? masked(error) : describe(error));
+}
+
+function masked(error: Error & { code?: string }): Otel.Exception {
+  const message = withoutCredentials(String(error.message));
+  if (message === error.message) return error;
+  return { name: error.name, code: error.code, message, stack: error.stack && withoutCredentials(error.stack) };
 }
 
 function labelsOf({ url, queue, type, name = type }: Located): Otel.Attributes {

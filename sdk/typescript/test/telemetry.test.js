@@ -37,6 +37,15 @@ nodeTest("a failure is on its span", async ({ client, queue }) => {
   assert.equal(span(`send ${queue}`).attributes["error.type"], "QueratorError");
 });
 
+nodeTest("a span has no credentials", async ({ client, queue, start }) => {
+  await client.produce(queue, 1);
+  start(() => Promise.reject(new Error("redis://:hunter2@cache")));
+  await until(() => span(`process ${queue}`));
+  const [{ attributes }] = span(`process ${queue}`).events;
+  assert.equal(attributes["exception.message"], "redis://***@cache");
+  assert.doesNotMatch(attributes["exception.stacktrace"], /hunter2/);
+});
+
 nodeTest("an item whose headers are full is stored", async ({ client, queue }) => {
   assert.ok((await client.produce(queue, 1, { headers: { full: "ü".repeat(2045) } })).id);
 });

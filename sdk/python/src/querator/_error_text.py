@@ -36,6 +36,13 @@ def without_credentials(text: str) -> str:
     return text
 
 
+def masked_traceback(error: BaseException) -> str | None:
+    """It is `None` if neither the error nor its causes have credentials in their text."""
+    if all(without_credentials(text) == text for text in map(safe_str, with_causes(error))):
+        return None
+    return without_credentials("".join(traceback.format_exception(error))).rstrip()
+
+
 def storable_text(text: str) -> str:
     return text[:_MESSAGE_CHARACTERS_MAX].replace("\0", " ").encode(errors="replace").decode()
 

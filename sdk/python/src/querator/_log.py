@@ -3,7 +3,7 @@
 import logging
 from typing import TYPE_CHECKING, Any
 
-from ._error_text import safe_str, with_causes, without_credentials
+from ._error_text import masked_traceback, safe_str, without_credentials
 
 if TYPE_CHECKING:
     from ._items import Item
@@ -19,9 +19,7 @@ def log_info(message: str, **values: object) -> None:
 def _mask_traceback(record: logging.LogRecord) -> bool:
     """A formatter prints `exc_text` if it is set. Error trackers still get the exception itself."""
     if record.exc_info and (error := record.exc_info[1]) is not None:
-        texts = map(safe_str, with_causes(error))
-        if any(without_credentials(each) != each for each in texts):
-            record.exc_text = without_credentials(logging.Formatter().formatException(record.exc_info))
+        record.exc_text = masked_traceback(error)
     return True
 
 

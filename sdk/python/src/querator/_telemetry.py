@@ -11,6 +11,7 @@ from contextlib import AbstractContextManager, contextmanager, nullcontext
 from typing import TYPE_CHECKING, Any, Literal
 from urllib.parse import urlsplit
 
+from ._error_text import masked_traceback, safe_str, without_credentials
 from ._items import Item
 from ._verdicts import GiveBack, RetryLater
 
@@ -128,7 +129,7 @@ class Telemetry:
                     labels["error.type"] = type(error).__name__
                     span.set_attribute("error.type", labels["error.type"])
                     span.set_status(api.trace.StatusCode.ERROR)
-                    span.record_exception(error)
+                    span.record_exception(error, _masked_attributes(error))
                 raise
             finally:
                 (api.processing if kind == "process" else api.calling).record(
@@ -172,3 +173,9 @@ class _Api:
 
 
 _api = functools.cache(_Api)
+
+
+def _masked_attributes(error: BaseException) -> dict[str, str] | None:
+    if (trace := masked_traceback(error)) is None:
+        return None
+    return {"exception.message": without_credentials(safe_str(error)), "exception.stacktrace": trace}

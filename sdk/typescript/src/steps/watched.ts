@@ -7,7 +7,7 @@ export class Watched extends Promise<unknown> {
 
   static {
     // `await`, `then` and the combinators all read this first. With this answer, a combinator calls `then` directly.
-    Object.defineProperty(this.prototype, "constructor", {
+    Reflect.defineProperty(this.prototype, "constructor", {
       get(this: Watched) {
         if (this !== Watched.prototype) this.awaited = true;
         return Promise;
