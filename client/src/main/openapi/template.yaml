@@ -1401,6 +1401,8 @@ calls:
       - 400 newer_than is invalid; cannot be negative
       - 400 newer_than is invalid; maximum is '87600h0m0s' but '<d>' was requested
       - 400 sort is invalid; kept items are listed in the order in which they ended
+      - 400 schedule is invalid; cannot contain a NUL character
+      - 400 schedule is invalid; cannot be greater than '200' bytes
       - 400 paged is invalid; it needs the state 'kept' and the sort 'newest'
       - 400 outcome is invalid; must be 'completed', 'dead' or 'cancelled', with the state 'kept'
       - $ref: '#/components/x-messages/queueName'

@@ -886,6 +886,8 @@ export interface StorageItemsSearchRequest {
   exclusive?: boolean;
   outcome?: string;
   paged?: boolean;
+  schedule?: string;
+  preview?: boolean;
 }
 
 export interface StorageItemsSearchResponse {
@@ -906,6 +908,7 @@ export interface FoundItem {
   push_status?: number;
   status?: string;
   all_part_queues?: string[];
+  payload_start?: string;
 }
 
 export interface StorageItem {

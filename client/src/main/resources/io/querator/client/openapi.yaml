@@ -2821,6 +2821,8 @@ paths:
         - 400 newer_than is invalid; cannot be negative
         - 400 newer_than is invalid; maximum is '87600h0m0s' but '<d>' was requested
         - 400 sort is invalid; kept items are listed in the order in which they ended
+        - 400 schedule is invalid; cannot contain a NUL character
+        - 400 schedule is invalid; cannot be greater than '200' bytes
         - 400 paged is invalid; it needs the state 'kept' and the sort 'newest'
         - 400 outcome is invalid; must be 'completed', 'dead' or 'cancelled', with the state 'kept'
         - $ref: '#/components/x-messages/queueName'
@@ -8927,6 +8929,19 @@ components:
           x-protobuf-name: paged
           x-protobuf-number: 421
           x-protobuf-type: bool
+        schedule:
+          description: Only items whose header `schedule` is exactly this name, as in the items that a schedule adds.
+          type: string
+          x-max-bytes: 200
+          x-protobuf-name: schedule
+          x-protobuf-number: 540
+          x-protobuf-type: string
+        preview:
+          description: Whether to return the start of each payload, in `payload_start`.
+          type: boolean
+          x-protobuf-name: preview
+          x-protobuf-number: 541
+          x-protobuf-type: bool
     StorageItemsSearchResponse:
       x-go-name: StorageItemsSearchResponseBody
       type: object
@@ -9024,6 +9039,12 @@ components:
           x-protobuf-name: allPartQueues
           x-protobuf-number: 420
           x-protobuf-type: repeated string
+        payload_start:
+          description: With `preview`, the whole characters among the first 200 bytes of the payload. Empty if those bytes are not UTF-8.
+          type: string
+          x-protobuf-name: payloadStart
+          x-protobuf-number: 540
+          x-protobuf-type: string
     StorageItem:
       description: An item as it is stored. Lists leave out `updated_at` and `dead_deadline`. Only scheduled.list returns `enqueue_at`.
       type: object

@@ -5,6 +5,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.querator.api.Refusals;
 import io.querator.api.field.Durations;
+import io.querator.api.field.Texts;
 import io.querator.api.work.ItemFlows;
 import io.querator.client.GoDuration;
 import io.querator.client.Limits;
@@ -13,6 +14,8 @@ import io.querator.client.message.FoundItem;
 import io.querator.client.message.StorageItem;
 import io.querator.client.message.StorageItemsSearchRequest;
 import io.querator.queue.ItemId;
+import io.querator.queue.budget.Reservation;
+import io.querator.queue.cron.RunItems;
 import io.querator.service.browse.ItemReader;
 import io.querator.service.browse.KeptSelection;
 import io.querator.service.browse.ListedItem;
@@ -53,6 +56,7 @@ record ItemQuery(
   private static final int LIMIT_MAX = 1000;
   private static final int TEXTS_MAX = 10;
   private static final int TEXT_BYTES_MAX = 256;
+  private static final int SCHEDULE_BYTES_MAX = 200;
 
   enum State {
     WAITING,
@@ -78,6 +82,7 @@ record ItemQuery(
           "texts is invalid; at most %d texts of %d bytes each"
               .formatted(TEXTS_MAX, TEXT_BYTES_MAX));
     }
+    Texts.checkSize("schedule", request.getSchedule(), SCHEDULE_BYTES_MAX);
     ItemFlows.checkName("tenant", request.getTenant());
     ItemFlows.checkName("group", request.getGroup());
     Duration age = Durations.delay("older_than", request.getOlderThan());
@@ -248,7 +253,17 @@ record ItemQuery(
         && (!request.hasCause() || ErrorCause.matches(request.getCause(), extra.error()))
         && (request.getTenant().isEmpty() || request.getTenant().equals(extra.flow().tenant()))
         && (request.getGroup().isEmpty() || request.getGroup().equals(extra.flow().group()))
+        && (request.getSchedule().isEmpty()
+            || request.getSchedule().equals(extra.headers().get(RunItems.NAME_HEADER)))
         && (texts.isEmpty() || hasTexts(listed));
+  }
+
+  /// Converts a match to its search result.
+  ///
+  /// @param memory pays for the result
+  FoundItem found(int partition, ListedItem item, LongTexts longTexts, Reservation memory) {
+    FoundItem found = StorageItems.found(partition, item, longTexts, memory);
+    return request.getPreview() ? StorageItems.withPreview(found, item, memory) : found;
   }
 
   private boolean hasTexts(ListedItem listed) {

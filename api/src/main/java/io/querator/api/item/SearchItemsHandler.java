@@ -166,8 +166,7 @@ public final class SearchItemsHandler
         item ->
             query.hasState(item)
                 && query.matches(item)
-                && found.add(
-                    StorageItems.found(slot.index(), item, texts, queues.memory(queue, context)));
+                && found.add(query.found(slot.index(), item, texts, queues.memory(queue, context)));
     ItemReader reader = queues.reader(queue, context);
     long scanUntil = deadlines.of(context, SORT_SCAN);
     long deadline = deadlines.of(context, SORT_SCAN.plus(ItemSearches.TIMEOUT));
@@ -270,8 +269,7 @@ public final class SearchItemsHandler
       if (query.hasState(item)) {
         answer.setSearched(answer.getSearched() + 1);
         if (query.matches(item)) {
-          FoundItem found =
-              StorageItems.found(partition, item, new LongTexts(Long.MAX_VALUE), memory);
+          FoundItem found = query.found(partition, item, new LongTexts(Long.MAX_VALUE), memory);
           answer.addItems(found);
           budget.keep(found.getSerializedSize());
         }

@@ -1,5 +1,6 @@
 package io.querator.api.item;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
 import static java.util.Objects.requireNonNull;
 
 import com.google.protobuf.UnsafeByteOperations;
@@ -20,6 +21,8 @@ import io.querator.storage.item.ItemExtra;
 import io.querator.storage.item.ItemHead;
 import io.querator.storage.job.JobPhase;
 import io.querator.storage.state.redrive.JobHistory;
+import java.nio.ByteBuffer;
+import java.nio.CharBuffer;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
@@ -31,6 +34,8 @@ public final class StorageItems {
 
   /// The beginning of the result that push delivery stores.
   private static final Pattern PUSH_RESULT = Pattern.compile("\\{\"status\":(2\\d\\d),\"body\":");
+
+  private static final int PREVIEW_BYTES = 200;
 
   private StorageItems() {}
 
@@ -63,6 +68,20 @@ public final class StorageItems {
             .build();
     CallMemory.reserve(memory, MemoryPool.costOf(found.getSerializedSize()));
     return found;
+  }
+
+  /// Adds the start of the item's payload to its search result, unless the payload is binary.
+  static FoundItem withPreview(FoundItem found, ListedItem item, Reservation memory) {
+    byte[] payload = item.item().content().payload();
+    int length = Math.min(payload.length, PREVIEW_BYTES);
+    CharBuffer start = CharBuffer.allocate(length);
+    // Before the end of its input, the decoder leaves out a character that was cut.
+    boolean isWhole = length == payload.length;
+    if (UTF_8.newDecoder().decode(ByteBuffer.wrap(payload, 0, length), start, isWhole).isError()) {
+      return found;
+    }
+    CallMemory.reserve(memory, MemoryPool.costOf(length));
+    return found.toBuilder().setPayloadStart(start.flip().toString()).build();
   }
 
   /// The `limit` items with the most attempts, highest first.

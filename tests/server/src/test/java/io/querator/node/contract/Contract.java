@@ -535,6 +535,11 @@ record Contract(
             .refuses(
                 "texts is invalid; at most 10 texts of 256 bytes each",
                 "{'texts':['" + "é".repeat(129) + "']}");
+    rules
+        .refuses("schedule is invalid; cannot contain a NUL character", "{'schedule':'\\u0000'}")
+        .refuses(
+            "schedule is invalid; cannot be greater than '200' bytes",
+            "{'schedule':'" + "é".repeat(101) + "'}");
     delay(names(rules), "older_than", "{'older_than':'%s'}");
     return ChainRules.duration(rules, "newer_than", "newer_than", "87600h0m0s", "87600h0m1s")
         .refuses(

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.tuple;
 import static org.awaitility.Awaitility.await;
 
+import com.google.protobuf.ByteString;
 import io.querator.client.Call;
 import io.querator.client.message.DeadGroup;
 import io.querator.client.message.DeadOverviewRequest;
@@ -30,7 +31,7 @@ class SearchIT {
   private List<FoundItem> found(
       TestQueue queue, UnaryOperator<StorageItemsSearchRequest.Builder> what) {
     var request = StorageItemsSearchRequest.newBuilder().setQueueName(queue.name());
-    return server.api().ok(Call.STORAGE_ITEMS_SEARCH, what.apply(request)).getItemsList();
+    return server.api().all(Call.STORAGE_ITEMS_SEARCH, what.apply(request)).getItemsList();
   }
 
   private List<String> kinds(
@@ -72,6 +73,31 @@ class SearchIT {
             FoundItem::getPayloadBytes,
             one -> one.getItem().getPayload().size())
         .containsExactly(tuple("worker", 8, 0));
+  }
+
+  @Test
+  void returnsTheStartOfTextPayloadsOnRequest() {
+    TestQueue queue = server.queue();
+    queue.produce("für Ann", "x" + "🎁".repeat(100));
+    queue.produce(QueueProduceItem.newBuilder().setBytes(ByteString.fromHex("41c3")).build());
+
+    assertThat(found(queue, all -> all.setPreview(true)))
+        .extracting(FoundItem::getPayloadStart)
+        .containsExactly("für Ann", "x" + "🎁".repeat(49), "");
+    assertThat(found(queue, all -> all)).extracting(FoundItem::getPayloadStart).containsOnly("");
+  }
+
+  @Test
+  void findsTheRunsOfOneSchedule() {
+    TestQueue queue = server.queue();
+    TestSchedules schedules = new TestSchedules(server.api(), queue);
+    queue.produce("night");
+    for (String name : List.of("night", "nightly")) {
+      schedules.put(TestSchedules.paused(name).setItem(item(name, "")));
+      schedules.run(name);
+    }
+
+    assertThat(kinds(queue, all -> all.setSchedule("night"))).containsExactly("night");
   }
 
   @Test

@@ -86,6 +86,29 @@ abstract class SeveralNodesFigures extends SeveralNodes {
   }
 
   @Test
+  void previewsTheRunsOfAScheduleThroughAnyNode() {
+    TestQueue queue = queue("a");
+    TestSchedules schedules = new TestSchedules(cluster.api("a"), queue);
+    schedules.put(TestSchedules.paused("nightly").setItem(TestQueue.item("sales")));
+    schedules.run("nightly");
+    queue.produce("other");
+    var search =
+        StorageItemsSearchRequest.newBuilder()
+            .setQueueName(queue.name())
+            .setSchedule("nightly")
+            .setPreview(true);
+
+    for (String node : NODES) {
+      await()
+          .atMost(PATIENCE)
+          .untilAsserted(() ->
+              assertThat(cluster.api(node).all(Call.STORAGE_ITEMS_SEARCH, search).getItemsList())
+                  .extracting(FoundItem::getPayloadStart)
+                  .containsExactly("sales"));
+    }
+  }
+
+  @Test
   void searchesAndGroupsItemsThroughAnyNode() {
     TestQueue queue = queue("a");
     List<String> ids = new ArrayList<>();
