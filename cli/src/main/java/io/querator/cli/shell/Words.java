@@ -1,6 +1,7 @@
 package io.querator.cli.shell;
 
 import com.google.protobuf.Timestamp;
+import io.querator.storage.item.ErrorCause;
 import java.time.Instant;
 
 /// Formats numbers and times for display.
@@ -18,7 +19,7 @@ public final class Words {
 
   /// The summary of an error, without its stack trace.
   public static String firstLine(String error) {
-    return error.strip().lines().findFirst().orElse("");
+    return ErrorCause.summary(error);
   }
 
   /// Formats a duration in a single unit, as options accept it: `90s`, `5m`, `3h`, `2d`.

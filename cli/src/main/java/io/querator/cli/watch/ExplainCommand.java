@@ -21,6 +21,7 @@ import io.querator.client.message.StorageItem;
 import java.util.List;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
 /// `querator explain`.
@@ -40,6 +41,9 @@ public final class ExplainCommand extends NodeCommand {
       paramLabel = "ID",
       description = "the id of an item in that queue")
   private String id = "";
+
+  @Option(names = "--trace", description = "print an item's last error with its stack trace")
+  private boolean trace;
 
   @Mixin private final AliasOption alias = new AliasOption();
 
@@ -81,7 +85,8 @@ public final class ExplainCommand extends NodeCommand {
     // The error of a cancelled item is the reason for cancelling, which the answer has.
     if (!error.isEmpty() && !answer.getItem().getStatus().equals("cancelled")) {
       output().line("Its last error:");
-      error.lines().forEach(line -> output().line("  " + line.replace("\t", "    ")));
+      List<String> lines = trace ? error.lines().toList() : StackTraces.folded(error);
+      lines.forEach(line -> output().line("  " + line.replace("\t", "    ")));
     }
     return ExitStatus.OK;
   }

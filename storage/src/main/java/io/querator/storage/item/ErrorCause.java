@@ -71,7 +71,8 @@ public final class ErrorCause {
     return text.equals("*") ? !error.isEmpty() : error.contains(text);
   }
 
-  private static String summary(String error) {
+  /// Returns the first line of an error, or the exception of a Python traceback.
+  public static String summary(String error) {
     String text = error.strip();
     String first = text.lines().findFirst().orElse("");
     if (!first.endsWith(PYTHON_TRACE)) {

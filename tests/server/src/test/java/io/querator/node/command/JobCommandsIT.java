@@ -176,6 +176,23 @@ final class JobCommandsIT {
   }
 
   @Test
+  void printsAStackTraceOnlyOnRequest() {
+    String id = job("traced");
+    program("traced");
+    String error = "Traceback (most recent call last):\\n  File billing.py\\nKeyError: vat";
+    api(
+        "queue.retry",
+        "traced",
+        "'items': [{'id': '%s', 'delay': '1h', 'error': '%s'}]".formatted(id, error));
+
+    assertThat(user.ok("explain traced", id).out())
+        .contains("KeyError: vat", "--trace")
+        .doesNotContain("billing.py");
+    assertThat(user.ok("explain --trace traced", id).out()).contains("billing.py");
+    assertThat(user.ok("items traced --state retrying").out()).contains("KeyError: vat");
+  }
+
+  @Test
   void sendsASignalAndSaysIfItLost() {
     String id = job("orders");
     program("orders");
