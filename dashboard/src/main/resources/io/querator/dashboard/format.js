@@ -20,11 +20,20 @@ const UNITS = [
  */
 export const visible = (text = '') => text.replace(/[\u202a-\u202e\u2066-\u2069]/g, mark => `\\u${mark.charCodeAt(0).toString(16)}`);
 
+/** Whether the node has the setting `dashboard.hide-payloads`. */
+export const hidesPayloads = () => document.documentElement.dataset.payloads === 'hidden';
+
 /** @param {string} text */
 export const capital = text => text[0].toUpperCase() + text.slice(1);
 
+/** Python prints the exception below its stack trace. */
+const PYTHON_TRACE = /Traceback \(most recent call last\):$/;
+
 /** The summary of an error, without its stack trace. @param {string} [error] */
-export const firstLine = (error = '') => visible(error.trim().split(/[\r\n]/)[0]);
+export function firstLine(error = '') {
+  const [first, ...others] = error.trim().split(/[\r\n]+/);
+  return visible(first.replace(PYTHON_TRACE, heading => others.findLast(line => !line.startsWith(' ')) ?? heading));
+}
 
 /** `63,572`, and from a million on `1.28 M`. @param {number} count */
 export function number(count) {

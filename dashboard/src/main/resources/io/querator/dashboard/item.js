@@ -2,7 +2,7 @@
 // The page of one job: its state, workflow, history and payload. It is loaded when it is first opened.
 import { html, nothing } from './lit-html.js';
 import { Refusal, call } from './api.js';
-import { firstLine, visible } from './format.js';
+import { firstLine, hidesPayloads, visible } from './format.js';
 import { actions } from './itemactions.js';
 import { facts, payload } from './itemdetails.js';
 import { JobReader, explain, mayRead } from './job.js';
@@ -31,6 +31,8 @@ const ADVICE = {
   part_missing: 'Stop waiting to continue without those parts, or cancel the job.',
 };
 
+const RERUN = 'A plain resume repeats this failure. Once the cause is fixed, you can rerun the failed step, unless a later step or a final failure handler has run.';
+
 /** @param {Job} job @param {boolean} hides */
 function explanation(job, hides) {
   const { state, item, lacksProgress, reasons: [first, ...others] } = job;
@@ -42,7 +44,7 @@ function explanation(job, hides) {
     ${state === 'sleeping' && wouldWaitAgain(job) ? html`<p>The handler has stored the end of this pause, so the job cannot continue earlier. You can cancel it.</p>` : nothing}
     ${lacksProgress ? html`<p><b class="warn">Its progress is no longer kept, so it can be restarted but not resumed.</b></p>` : nothing}
     ${reasons.length > 0
-      ? html`<ol>${reasons.map(({ code, text, advice }) => html`<li class=${code === 'part_dead' ? 'dead' : 'warn'}>${visible(text)} <b>${ADVICE[code] ?? visible(advice)}</b></li>`)}</ol>`
+      ? html`<ol>${reasons.map(({ code, text, advice }) => html`<li class=${code === 'part_dead' ? 'dead' : 'warn'}>${visible(text)} <b>${ADVICE[code] ?? (/rerun.step/.test(advice ?? '') ? RERUN : visible(advice))}</b></li>`)}</ol>`
       : nothing}
   </section>`;
 }
@@ -81,7 +83,7 @@ async function endedPart(query, signal) {
 export function item({ path, query }, shell) {
   const queue = path[1];
   let id = path[2] ?? '';
-  let as = document.documentElement.dataset.payloads === 'hidden' ? '' : 'Tree';
+  let as = hidesPayloads() ? '' : 'Tree';
   let shown = STEPS_SHOWN;
   /** @type {Job | undefined} */
   let last;

@@ -8,7 +8,7 @@ import { ask, below, field, text as input, told } from './dialog.js';
 import { copy } from './parts.js';
 import { wouldWaitAgain } from './records.js';
 import { redrive } from './redrive.js';
-import { retryParts, retryable, revive } from './repair.js';
+import { rejectedStep, rerunStep, retryParts, retryable, revive } from './repair.js';
 import { isDelayed, runLabel, runNow } from './retry.js';
 import { may } from './rights.js';
 import { go, link } from './router.js';
@@ -42,8 +42,11 @@ function ofDeadLetter(job) {
   const dead_queue = letter.info.queue_name;
   const ids = [letter.item.id];
   const hasProgress = letter.item.step || letter.item.has_checkpoints;
+  const mayResume = hasProgress && !job.lacksProgress && !letter.item.undone;
+  const step = rejectedStep(job);
   return [
-    button(hasProgress && !job.lacksProgress && !letter.item.undone, 'Resume…', () => revive(job, { dead_queue, ids, resume: true }), 'first'),
+    step && button(mayResume, 'Rerun failed step…', () => rerunStep(job, step, { dead_queue, ids }), step.isLatest ? 'first' : ''),
+    button(mayResume, 'Resume…', () => revive(job, { dead_queue, ids, resume: true }), step ? '' : 'first'),
     button(hasProgress, 'Restart…', () => revive(job, { dead_queue, ids, resume: false })),
     button(true, 'Redrive this item…', () => redrive(dead_queue, { ids }), hasProgress ? '' : 'first'),
     button(job.item.dead_from, 'Redrive all with this cause…', () => redrive(dead_queue, { error: letter.item.error ?? '', error_match: 'cause' })),

@@ -2,7 +2,7 @@
 // Tells a job's steps from the other checkpoints that the SDKs store.
 
 /** @typedef {import('./types.js').Checkpoint} Checkpoint */
-/** @typedef {Checkpoint & {type: string, failure?: import('./steperrors.js').Failure}} JobRecord `type` is step, signal, loop, pause, woken, failed or attempts */
+/** @typedef {Checkpoint & {type: string, storedName?: string, failure?: import('./steperrors.js').Failure}} JobRecord `type` is step, signal, loop, pause, woken, failed or attempts */
 
 const ROUND = 'querator:round:';
 const TYPED = /^querator:(loop|woken|attempts|failed(?=:\d+:)|taken|parts):(.*)/s;
@@ -30,7 +30,7 @@ function typed(checkpoint) {
   const prefix = `${ROUND}${loop.replace(TYPED, '$2')}/${round}/`;
   const inner = name.startsWith(prefix) ? name.slice(prefix.length) : name;
   const [, type = round && !loop ? 'loop' : 'step', rest = inner] = TYPED.exec(inner) ?? [];
-  return { ...checkpoint, type, name: type === 'failed' ? rest.replace(/^\d+:/, '') : rest };
+  return { ...checkpoint, type, storedName: name, name: type === 'failed' ? rest.replace(/^\d+:/, '') : rest };
 }
 
 /** Whether the record only serves replays or `explain`, or is an error that was withdrawn. @param {JobRecord} record */

@@ -1,14 +1,15 @@
 // @ts-check
 // The dialogs that get a workflow going again. Each says what it will run.
 import { html, nothing } from './lit-html.js';
-import { call } from './api.js';
-import { ask, report } from './dialog.js';
-import { count, firstLine, number, visible } from './format.js';
+import { Refusal, call } from './api.js';
+import { ask, report, told } from './dialog.js';
+import { capital, count, firstLine, number, visible } from './format.js';
 import { MANY } from './forms.js';
 import { explain, mayRead } from './job.js';
 import { causeText } from './parts.js';
 import { recordsOf } from './records.js';
 import { dryRun, movable, prediction, runRedrives } from './redrive.js';
+import { millis } from './timeline.js';
 
 /** @typedef {import('./job.js').Job} Job */
 /** @typedef {import('./types.js').QueuePartGroup} Group */
@@ -128,18 +129,28 @@ export async function retryParts(job) {
 
 /** @param {Job} job */
 function finishedSteps(job) {
-  const steps = recordsOf(job).filter(one => one.type === 'step' || one.finished);
+  const steps = recordsOf(job).filter(one => (one.type === 'step' || one.finished) && !one.rejected);
   const names = steps.slice(0, LISTED_MAX).map(one => visible(one.name)).join(', ');
   return steps.length === 0 ? '' : `: ${names}${steps.length > LISTED_MAX || job.moreCheckpoints ? ' and others' : ''}`;
 }
 
+/** The step whose stored rejection has ended a dead job. A rejection from which the handler has recovered does not count. @param {Job} job */
+export function rejectedStep(job) {
+  const records = recordsOf(job).filter(one => one.type === 'step' || one.type === 'attempts').sort((a, b) => millis(a.at) - millis(b.at));
+  const rejected = records.filter(one => one.rejected);
+  const step = rejected.findLast(one => firstLine(one.value) === firstLine(job.item.error)) ?? rejected.find(one => one === records.at(-1));
+  return step && { ...step, isLatest: step === records.at(-1) };
+}
+
 /** @param {Job} job */
 function resumeEffects(job) {
+  const rejected = rejectedStep(job);
   const { step, has_checkpoints, parts: { total = 0, completed = 0 } = {} } = job.item;
   return html`${step ? html`<li>The job continues at step ${step}, with its memo and the results of ${count(completed, 'completed part')}. No part runs again.</li>` : nothing}
     ${completed < total ? html`<li><b class="warn">It still has no result for ${number(total - completed)} of ${count(total, 'part')}</b>, so it may die again.</li>` : nothing}
     ${has_checkpoints ? html`<li>The handler runs again, and <b>skips the finished steps</b>${finishedSteps(job)}.</li>` : nothing}
-    ${job.checkpoints.some(one => one.rejected || one.timed_out) ? html`<li><b class="warn">Its stored rejections and timeouts are repeated</b>, so it may die again.</li>` : nothing}`;
+    ${job.checkpoints.some(one => one.rejected || one.timed_out) ? html`<li><b class="warn">Its stored rejections and timeouts are repeated</b>, so it may die again.</li>` : nothing}
+    ${rejected?.isLatest ? html`<li>The step <b><bdi>${visible(rejected.name)}</bdi></b> does not run again. To run it, choose <i>Rerun failed step</i> instead.</li>` : nothing}`;
 }
 
 /** @param {Job} job */
@@ -156,6 +167,34 @@ export async function revive(job, request) {
     body: () => html`<ul class="all effects">${request.resume ? resumeEffects(job) : restartEffects(job)}</ul>${prediction([trial])}`,
     button: () => verb,
     harm: !request.resume,
+    ready: () => movable([trial]) > 0,
+    request: () => ['queue.redrive', request],
+    run: () => runRedrives([request]),
+  });
+}
+
+/** Resumes a dead job without the rejection of a step. @param {Job} job @param {import('./records.js').JobRecord} step @param {{dead_queue: string, ids: string[]}} letter */
+export async function rerunStep(job, { name, storedName }, letter) {
+  const request = { ...letter, resume: true, rerun_step: storedName };
+  /** @type {import('./redrive.js').Trial} */
+  let trial;
+  try {
+    trial = await dryRun(request);
+  } catch (problem) {
+    if (!(problem instanceof Refusal && problem.code === 400)) {
+      throw problem;
+    }
+    ask(report(`The step ${name} cannot run again`, html`<p class="all">${capital(told(problem).replace('rerun_step is invalid; ', ''))}.</p>`));
+    return;
+  }
+  ask({
+    title: `Run the step ${name} again?`,
+    body: () => html`<ul class="all effects">
+        <li>The step's failure is cleared, and the step gets all of its attempts again. Fix the cause first.</li>
+        <li>The job <b>skips the finished steps</b>${finishedSteps(job)}.</li>
+        <li>If the step succeeds, the job continues with its later steps.</li>
+      </ul>${prediction([trial])}`,
+    button: () => 'Rerun the step',
     ready: () => movable([trial]) > 0,
     request: () => ['queue.redrive', request],
     run: () => runRedrives([request]),

@@ -54,6 +54,67 @@ class DashboardStepErrorsIT extends DashboardWorkflows {
     assertThat(tab.text(HISTORY)).containsOnlyOnce("billing.py");
   }
 
+  /// Lets a job die because its step `invoice` has used up its attempts, and opens its page.
+  private CheckpointCalls openRejectedOrder(String... laterSteps) {
+    CheckpointCalls jobs = new CheckpointCalls(calls, calls.keeping());
+    String id = jobs.produce();
+    Leased job = jobs.lease();
+    jobs.step(job, "charge", "17");
+    new StepRecords(jobs).failed(job, "invoice", error(3).put("rejection", ERROR));
+    new StepRecords(jobs).rejected(job, "invoice", ERROR);
+    for (String step : laterSteps) {
+      jobs.step(job, step, "null");
+    }
+    calls.fail(job, ERROR, true);
+    await().atMost(PATIENCE).until(() -> calls.state(jobs.queue(), id).getItem().hasEndedAt());
+    open(jobs.queue(), id);
+    return jobs;
+  }
+
+  @Test
+  void rerunsARejectedStepAndKeepsTheEarlierOnes() throws IOException {
+    openRejectedOrder();
+
+    tab.press("Resume");
+    tab.awaitText("skips the finished steps: charge.");
+    tab.awaitText("The step invoice does not run again");
+    page.keyboard().press("Escape");
+    tab.press("Rerun failed step");
+    tab.awaitText("Run the step invoice again?");
+    tab.assertFits("rerun a step");
+    tab.confirm();
+
+    awaitState("waiting");
+    assertThat(tab.text(STEPS)).contains("charge", "Resumed");
+    assertThat(page.locator(STEPS + " .tag:text-is('rejected')").count()).isZero();
+  }
+
+  @Test
+  void saysWhyAStepCannotRunAgainAfterACompensation() {
+    CheckpointCalls jobs = openRejectedOrder("refund");
+
+    tab.press("Rerun failed step");
+
+    tab.awaitText("The step invoice cannot run again");
+    assertThat(tab.text("dialog")).contains("refund");
+    assertThat(jobs.deadLetters()).hasSize(1);
+    assertThat(tab.takeProblems()).allMatch(problem -> problem.contains("queue.redrive"));
+  }
+
+  @Test
+  void foldsAPythonTracebackToItsException() {
+    String queue = calls.keeping();
+    String id = calls.produce(queue, "");
+    calls.fail(
+        calls.lease(queue),
+        "Traceback (most recent call last):\n  File \"a.py\"\nKeyError: 'vat'",
+        false);
+
+    open(queue, id);
+
+    assertThat(tab.text(HISTORY)).contains("KeyError: 'vat'").doesNotContain("Traceback");
+  }
+
   @Test
   void keepsEqualErrorsOfTwoStepsApart() {
     CheckpointCalls jobs = new CheckpointCalls(calls, calls.keeping());
