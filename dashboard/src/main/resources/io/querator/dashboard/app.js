@@ -8,7 +8,6 @@ import { help, listen } from './keyboard.js';
 import { nothingHere, select } from './parts.js';
 import { forget as forgetRights, learn, may, me, permission } from './rights.js';
 import { go, link, parse } from './router.js';
-import { byReference } from './reference.js';
 import { search } from './search.js';
 import { askForKey } from './signin.js';
 import { themeName, turnTheme } from './theme.js';
@@ -137,7 +136,11 @@ function open() {
     case 'access':
       return lazily({ nav: 'access', title: 'Access', needs: 'access.overview', still: true }, async () => (await import('./access.js')).access(route));
     case 'find':
-      return /^reference:/.test(route.query.get('text') ?? '') ? byReference(route, shell) : search(route);
+      return /^(payload|reference):/.test(route.query.get('text') ?? '')
+        ? lazily({ nav: '', title: 'Search', needs: 'storage/items.search', still: true }, async () => (await import('./matches.js')).matches(route, shell))
+        : search(route);
+    case 'schedule':
+      return lazily({ nav: 'queues', title: route.path[2] ?? 'Schedule', needs: 'storage/items.search', still: true }, async () => (await import('./runs.js')).runs(route, shell));
     default:
       return overview();
   }
@@ -257,7 +260,7 @@ const bar = () => html`<a class="skip" href="#main" @click=${(/** @type {Event} 
     <nav class="nav" aria-label="Pages">${NAV.filter(([, , needs]) => me().mode === '' || may(needs)).map(
       ([id, name]) => html`<a href=${home(id)} aria-current=${page.nav === id ? 'page' : 'false'}>${name}${id === 'dead' && deadItems > 0 ? html` <b>${number(deadItems)}</b>` : nothing}</a>`,
     )}</nav>
-    <form class="find" role="search" @submit=${find}><input type="search" name="text" aria-label="Find a queue or an item" placeholder="Queue, id, alias or reference:…"><kbd>/</kbd></form>
+    <form class="find" role="search" @submit=${find}><input type="search" name="text" aria-label="Find a queue or an item" placeholder="Queue, id, alias or text in a payload"><kbd>/</kbd></form>
     <span class="fresh">${fresh()} ${page.still
       ? html`<button class="plain" @click=${loadAll}>Refresh</button>`
       : select('Refresh interval', [['', `auto, ${cheap()} s`], ...INTERVALS.map(pace)], chosen, choose)}</span>

@@ -70,7 +70,7 @@ export function deleteAll(scan, words) {
     run: async () => {
       let from = '';
       do {
-        const answer = await call('storage/items.search', { ...search, sort: '', older_than: age(), limit: AT_ONCE, from });
+        const answer = await call('storage/items.search', { ...search, preview: undefined, sort: '', older_than: age(), limit: AT_ONCE, from });
         if (!isAsking(question)) {
           return `Stopped after ${count(deleted, 'item')}`;
         }

@@ -3,7 +3,7 @@
 import { html, nothing } from './lit-html.js';
 import { call } from './api.js';
 import { ask, below, told } from './dialog.js';
-import { firstLine, moment, number, span } from './format.js';
+import { firstLine, hidesPayloads, moment, number, span } from './format.js';
 import { nothingHere, time } from './parts.js';
 import { redrive } from './redrive.js';
 import { may } from './rights.js';
@@ -52,7 +52,7 @@ function row(info, { item, push_url: url = info.push?.url ?? '', push_status: st
   const maySend = may('queue.produce', info) && (!isDead || (dead && may('queue.redrive', { queue_name: dead })));
   const send = () => (isDead ? sendDead(dead, item) : sendCopy(queue, item)).catch(problem => below.tell(told(problem)));
   // Both the query and the path may hold a secret.
-  const shown = url.replace(document.documentElement.dataset.payloads === 'hidden' ? /\b[/?].*/ : /\?.*/, '');
+  const shown = url.replace(hidesPayloads() ? /\b[/?].*/ : /\?.*/, '');
   return html`<tr>
     <td class="row"><a class="cut" href=${link(['item', queue, item.id])}><bdi>${nameOf(item)}</bdi></a></td>
     <td class="row"><span class="cut" title=${shown}><b><bdi>${item.tenant}</bdi></b> ${shown}</span></td>

@@ -4,8 +4,8 @@ import { html, nothing } from './lit-html.js';
 import { CANCEL_MAX, cancel, isCancellable } from './cancel.js';
 import { deleteAll, deleteChosen } from './deletion.js';
 import { told } from './dialog.js';
-import { bytes, count, moment, number, visible } from './format.js';
-import { causeText, nothingHere, outcome, time } from './parts.js';
+import { count, hidesPayloads, moment, number, visible } from './format.js';
+import { causeText, nothingHere, outcome, payloadStart, time } from './parts.js';
 import { redrive } from './redrive.js';
 import { isDelayed, runLabel, runNow } from './retry.js';
 import { may } from './rights.js';
@@ -150,7 +150,7 @@ export function items({ path, query }, shell) {
     ${state === 'kept' ? html`<td class="row">${outcome(one.item)}</td>` : nothing}
     <td class="n half" data-l=${label}>${time(moment(/** @type {any} */ (one.item)[field]))}</td>
     <td class="n" data-l="Attempts">${one.item.dead_attempts ?? one.item.attempts ?? 0}</td>
-    <td class="n" data-l="Size">${bytes(one.payload_bytes ?? 0)}</td>
+    <td class="row" data-l="Payload">${payloadStart(one)}</td>
     <td class=${remark(one) ? 'row' : 'small-off'}><span class="cut soft" title=${currentError(one.item) && one.item.error}>${remark(one)}</span></td>
     ${mayRun ? html`<td class="n half">${isDelayed(one.item) ? html`<button class="plain" @click=${() => runNow(queue, [one])}>${runLabel(one.item)}…</button>` : nothing}</td>` : nothing}
   </tr>`;
@@ -198,7 +198,7 @@ export function items({ path, query }, shell) {
       chosen.clear();
       const search = wanted(words);
       const order = hasEnded && search.tenant ? { sort: 'newest', paged: true } : { sort };
-      const scan = new Scan({ ...search, ...listOf(queue, state), ...order, outcome: ending || undefined }, group);
+      const scan = new Scan({ ...search, ...listOf(queue, state), ...order, outcome: ending || undefined, preview: !hidesPayloads() || undefined }, group);
       await scan.more(signal);
       const about = { queue_name: queue, namespace: scan.namespace };
       mayDelete = may('storage/items.delete', about);
@@ -230,7 +230,7 @@ export function items({ path, query }, shell) {
         : html`<table class="fold">
             <thead><tr>${maySelect() ? html`<th class="w1">${tick(scan.found, 'Select all')}</th>` : nothing}
               <th class="w11">Item</th><th>Kind and reference</th>${hasNames(scan) ? html`<th>Tenant and group</th>` : nothing}${state === 'leased' ? html`<th class="w8">Leased by</th>` : nothing}${state === 'kept' ? html`<th class="w6">Outcome</th>` : nothing}
-              <th class="n w6">${label}</th>${attemptsHead(scan)}<th class="n w4">Size</th><th>${state.startsWith('waiting_for') ? 'Waits for' : state === 'cancelled' ? 'Reason' : 'Last error'}</th>
+              <th class="n w6">${label}</th>${attemptsHead(scan)}<th>Payload</th><th>${state.startsWith('waiting_for') ? 'Waits for' : state === 'cancelled' ? 'Reason' : 'Last error'}</th>
               ${mayRun ? html`<th class="n w4"><span class="hidden">Action</span></th>` : nothing}</tr></thead>
             <tbody>${scan.found.map(row(hasNames(scan)))}</tbody>
           </table>`}

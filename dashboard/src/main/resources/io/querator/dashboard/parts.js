@@ -1,7 +1,7 @@
 // @ts-check
 // What several pages show in the same way.
 import { html, nothing } from './lit-html.js';
-import { clock, count, number, rate, relative, span, visible } from './format.js';
+import { bytes, clock, count, number, rate, relative, span, visible } from './format.js';
 import { link } from './router.js';
 import { OCCASIONAL, stateOf, stateStyle, stateTitle } from './states.js';
 
@@ -57,6 +57,15 @@ export const causeText = cause => (cause ? html`<bdi class="cause">${visible(cau
 /** @param {Date | null} date */
 export const time = date =>
   date ? html`<time datetime=${date.toISOString()} title=${clock(date)}>${relative(date)}</time>` : html`<span class="zero">–</span>`;
+
+/** The start of a listed item's payload, or its size if the payload is binary or hidden. @param {import('./types.js').FoundItem} found */
+export function payloadStart({ item, payload_start: start, payload_bytes: size = 0 }) {
+  if (!start) {
+    return html`<span class="soft">${size === 0 && item.ended_at && item.dead_reason ? '–' : bytes(size)}</span>`;
+  }
+  const text = visible(start) + (new Blob([start]).size < size ? '…' : '');
+  return html`<bdi class="preview mono" title="${bytes(size)}: ${text}">${text}</bdi>`;
+}
 
 /** How a kept item has ended. @param {import('./types.js').StorageItem} item */
 export const outcome = item => html`<b class=${stateStyle(stateOf({ item }))}>${stateTitle(stateOf({ item }))}</b>`;

@@ -6,6 +6,7 @@ import { failures } from './failures.js';
 import { whole } from './figures.js';
 import { count, duration, number, span, visible } from './format.js';
 import * as forms from './forms.js';
+import { LastRuns } from './lastruns.js';
 import { flowSettings, whoIsNext } from './lineup.js';
 import { figure, flow, tag } from './parts.js';
 import { failingEndpoints, pushSettings } from './push.js';
@@ -166,6 +167,7 @@ function charts({ history, last }, choose) {
 export function queue({ path, query }, shell) {
   const name = path[1];
   let last = Object.keys(REACHES).find(one => one === query.get('last')) ?? '5m';
+  const lastRuns = new LastRuns();
   /** @param {string} reach */
   const choose = reach => {
     last = reach;
@@ -179,8 +181,10 @@ export function queue({ path, query }, shell) {
       const why = await call('queue.explain', { queue_name: name, history: REACHES[last].history }, signal);
       // The list needs all partitions, and the page must still explain why one is unavailable.
       const copies = keeps(why.info) && !why.figures.not_served ? ((await call('subscriptions.list', { queue_name: name }, signal)).items ?? []) : undefined;
+      void lastRuns.refresh(why, signal, shell.draw);
       return { ...why, copies, last, line: whole(why.figures) };
     },
+    changed: () => lastRuns.forget(),
     view: seen => {
       const { line, info } = seen;
       const copies = seen.copies ? subscriptions(info, seen.copies) : nothing;
@@ -195,7 +199,7 @@ export function queue({ path, query }, shell) {
         ${failingEndpoints(seen.push)}
         ${whoIsNext(line, seen.lineup)}
         ${charts(seen, choose)}
-        ${schedules(seen.schedules)}
+        ${schedules(seen, lastRuns)}
         ${info.topic ? nothing : copies}
         <div class="two wide-left"><div>${partitions(seen.partitions ?? [])}${info.topic ? nothing : facts(info)}</div>${info.topic ? facts(info) : consumers(seen)}</div>`;
     },

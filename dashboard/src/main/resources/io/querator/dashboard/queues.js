@@ -7,6 +7,7 @@ import { newQueue } from './forms.js';
 import { NOTICES, bars, figure, nothingHere, queueName, select, tag } from './parts.js';
 import { SYSTEM, may } from './rights.js';
 import { go, link } from './router.js';
+import { searchLink } from './scan.js';
 import { occasionalCounts } from './states.js';
 import { begin } from './begin.js';
 
@@ -77,6 +78,7 @@ export function queues({ query }) {
         <div class="filters">
           <input type="search" aria-label="Filter by name" placeholder="Filter by name" .value=${filter.startsWith('~') ? '' : filter}
             @change=${(/** @type {Event} */ event) => go(here({ filter: /** @type {HTMLInputElement} */ (event.target).value }))}>
+          ${filter && !filter.includes('~') ? html`<a href=${searchLink('payload', filter)}>Search payloads for this text</a>` : nothing}
           ${namespaces.length > 1 || namespace ? select('Namespace', [['', 'All namespaces'], ...namespaces.map(option)], namespace, name => go(here({ namespace: name }))) : nothing}
           <span class="narrow">${select('Order', [['name', 'By name'], ...COLUMNS.map(order)], sort, by => go(here({ sort: by })))}</span>
         </div>

@@ -16,6 +16,8 @@ const PERMISSIONS = {
   'queues.overview': 'queue.stats',
   'queues.put': 'queue.create',
   'redrives.stop': 'queue.clear',
+  'schedules.put': 'queue.update',
+  'schedules.run': 'queue.produce',
   'storage/items.delete': 'queue.clear',
   'storage/items.run': 'queue.update',
   'storage/items.search': 'queue.stats',

@@ -2,22 +2,23 @@
 // Searches the items of a queue, one call after the other.
 import { Refusal, call } from './api.js';
 import { whole } from './figures.js';
+import { link } from './router.js';
 import { stateOf } from './states.js';
 
 /** @typedef {import('./types.js').FoundItem} FoundItem */
 /** @typedef {import('./types.js').Search} Search */
 /** @typedef {{cause: string, kind?: string}} Group */
 
-const WORD = /(?:(kind|reference|tenant|group|error|older|newer):)?(?:"((?:[^"\\]|\\.)*)"(?=\s|$)|(\S+))/g;
+const WORD = /(?:(payload|kind|reference|tenant|group|error|older|newer):)?(?:"((?:[^"\\]|\\.)*)"(?=\s|$)|(\S+))/g;
 
 /**
- * What typed words ask for: `kind:`, `reference:`, `tenant:`, `group:`, `error:`, `older:`, `newer:`, and parts of the payload. Quotes keep words together.
+ * What typed words ask for: `kind:`, `reference:`, `tenant:`, `group:`, `error:`, `older:`, `newer:`, and parts of the payload, with or without `payload:`. Quotes keep words together.
  *
  * @param {string} words
  * @returns {Partial<Search>}
  */
 export function wanted(words) {
-  const terms = [...words.matchAll(WORD)].map(([, name, quoted, plain]) => [name, quoted?.replace(/\\(.)/g, '$1') ?? plain]);
+  const terms = [...words.matchAll(WORD)].map(([, name, quoted, plain]) => [name === 'payload' ? '' : name, quoted?.replace(/\\(.)/g, '$1') ?? plain]);
   const named = terms.filter(([name]) => name);
   if (new Set(named.map(([name]) => name)).size < named.length) {
     throw new Refusal(400, 'Give each of kind:, reference:, tenant:, group:, error:, older: and newer: once. Quotes keep words together.', {});
@@ -31,6 +32,9 @@ const word = (name, text) => text && `${name}:${/[\s"]/.test(text) ? `"${text.re
 
 /** The words that ask for the items of a tenant or a group. @param {{tenant?: string, group?: string}} whose */
 export const whoseWords = ({ tenant = '', group = '' }) => `${word('tenant', tenant)} ${word('group', group)}`.trim();
+
+/** The address of a search in all queues. @param {'payload' | 'reference'} field @param {string} text */
+export const searchLink = (field, text) => link(['find'], { text: word(field, text) });
 
 /** Names the items that have a cause and, if it is given, exactly this kind. @param {string} cause @param {string} [kind] */
 export const groupOf = (cause, kind) => JSON.stringify({ cause, kind });
@@ -74,6 +78,11 @@ export class Scan {
     try {
       return await call('storage/items.search', { ...this.search, from: this.#from }, signal);
     } catch (problem) {
+      // During an upgrade from 0.5.0, lists show the sizes of payloads.
+      if (this.search.preview && problem instanceof Refusal && problem.details.reason === 'too-old') {
+        this.search.preview = undefined;
+        return this.#page(signal);
+      }
       // During an upgrade from 0.3.0, the items that wait for parts stay in the other lists.
       if (this.search.exclusive && problem instanceof Refusal && problem.details.reason === 'too-old') {
         this.search.exclusive = undefined;

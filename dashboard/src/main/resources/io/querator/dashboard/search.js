@@ -1,11 +1,12 @@
 // @ts-check
-// Finds a queue by its name, and an item by its alias or an id that it has or had, in whatever queue it is.
+// Finds a queue by its name, and an item by its alias or an id that it has or had, in whatever queue it is. For any other text, it offers to search payloads.
 import { html } from './lit-html.js';
 import { Refusal, call } from './api.js';
 import { figures } from './figures.js';
-import { count } from './format.js';
+import { count, visible } from './format.js';
 import { nothingHere } from './parts.js';
 import { instead, link } from './router.js';
+import { searchLink } from './scan.js';
 import { itemLink } from './states.js';
 
 /** @typedef {{id: string} | {alias: string}} Name */
@@ -45,6 +46,8 @@ async function locate(name, queues, signal) {
 export function search({ query }) {
   const text = query.get('text') ?? '';
   const within = query.get('queue');
+  const isItem = ID.test(text) || text.startsWith('alias:');
+  const sought = text.replace(/^alias:\s*/, '');
   return {
     nav: '',
     title: text,
@@ -55,24 +58,29 @@ export function search({ query }) {
         instead(link(['queue', within, 'waiting'], { find: text }));
         return 0;
       }
-      const isItem = ID.test(text) || text.startsWith('alias:');
-      const filtered = link(['queues'], { filter: text });
       if (!isItem) {
         const { items, matching } = await figures({ limit: 1, filter: text }, signal);
+        if (matching > 0) {
+          instead(matching === 1 ? link(['queue', items[0].queue_name]) : link(['queues'], { filter: text }));
+        }
         if (matching > 0 || !ALIAS.test(text)) {
-          instead(matching === 1 ? link(['queue', items[0].queue_name]) : filtered);
           return 0;
         }
       }
-      const name = ID.test(text) ? { id: text } : { alias: text.replace(/^alias:\s*/, '') };
+      const name = ID.test(text) ? { id: text } : { alias: sought };
       const { items } = await figures({ limit: isItem ? QUEUES_MAX : GUESSES_MAX }, signal);
       const others = items.filter(line => line.queue_name !== within && line.queued + line.leased + line.scheduled + line.kept > 0).map(line => line.queue_name);
       const found = (within && (await locate(name, [within], signal))) || (await locate(name, others, signal));
-      if (found || !isItem) {
-        instead(found || filtered);
+      if (found) {
+        instead(found);
       }
       return items.length;
     },
-    view: queues => nothingHere('There is no such item', html`<p>None of ${count(queues, 'queue')} has or had an item with this id or alias. It may have been completed.</p>`),
+    view: queues => nothingHere(
+      isItem ? 'There is no such item' : 'No queue has this name',
+      html`${isItem ? html`<p>None of ${count(queues, 'queue')} has or had an item with this id or alias. It may have been completed.</p>` : ''}
+        <p>You can look for “<bdi>${visible(sought)}</bdi>” inside the items of all queues. That may take a while, and you can stop it.</p>
+        <p><a class="button first" href=${searchLink('payload', sought)}>Search payloads</a> <a class="button" href=${searchLink('reference', sought)}>Search references</a></p>`,
+    ),
   };
 }

@@ -79,13 +79,21 @@ class DashboardPageTest {
   void servesExactlyWhatItsScriptsImport() {
     assertThat(
             withImports(
-                "app.js", "ui.css", "mark.svg", "uplot.js", "uplot.css", "item.js", "access.js"))
+                "app.js",
+                "ui.css",
+                "mark.svg",
+                "uplot.js",
+                "uplot.css",
+                "item.js",
+                "access.js",
+                "matches.js",
+                "runs.js"))
         .isEqualTo(Dashboard.load(false).names());
   }
 
-  /// The charts, the page of an item and the page Access are each loaded on demand.
+  /// The charts and these pages are each loaded on demand.
   @ParameterizedTest
-  @ValueSource(strings = {"uplot.js uplot.css", "item.js", "access.js"})
+  @ValueSource(strings = {"uplot.js uplot.css", "item.js", "access.js", "matches.js", "runs.js"})
   void staysSmallOnEveryPage(String onDemand) {
     int bytes = compressed("/").body().length;
     for (String name : withImports(("app.js ui.css mark.svg " + onDemand).split(" "))) {

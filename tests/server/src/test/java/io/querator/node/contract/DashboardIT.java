@@ -303,7 +303,7 @@ class DashboardIT {
     tab.press("Search all queues");
     tab.awaitText("in all queues");
     tab.awaitText("4 items found");
-    eventually(() -> !tab.text(".foot").contains("so far"));
+    eventually(() -> !tab.text(".sweep").contains("so far"));
     tab.press("Leased");
     tab.awaitText("frame 7");
     assertThat(tab.text("[aria-labelledby=facts]")).contains("Part 2 of");
