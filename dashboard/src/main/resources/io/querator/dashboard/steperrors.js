@@ -35,7 +35,9 @@ export function failedStep(errors, attempts, index) {
   const [start, end] = [index - 1, index].map(i => Date.parse(attempts[i]?.at ?? '') || 0);
   const same = errors.filter(one => line && one.line === line);
   const later = same.find(one => one.at > end);
-  return same.findLast(one => one.at <= end && (one.at >= start || one.isStored)) ?? (later && { name: later.name });
+  // A rerun deletes the step's rejection, but the SDKs name the step in the text with which they reject it.
+  const named = later ?? errors.find(one => line.startsWith(`the step '${one.name}' failed after `));
+  return same.findLast(one => one.at <= end && (one.at >= start || one.isStored)) ?? (named && { name: named.name });
 }
 
 /** @param {Failure} [failure] */

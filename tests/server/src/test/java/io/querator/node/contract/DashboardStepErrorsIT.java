@@ -60,12 +60,13 @@ class DashboardStepErrorsIT extends DashboardWorkflows {
     String id = jobs.produce();
     Leased job = jobs.lease();
     jobs.step(job, "charge", "17");
-    new StepRecords(jobs).failed(job, "invoice", error(3).put("rejection", ERROR));
-    new StepRecords(jobs).rejected(job, "invoice", ERROR);
+    String rejection = "the step 'invoice' failed after 3 attempts: " + ERROR;
+    new StepRecords(jobs).failed(job, "invoice", error(3).put("rejection", rejection));
+    new StepRecords(jobs).rejected(job, "invoice", rejection);
     for (String step : laterSteps) {
       jobs.step(job, step, "null");
     }
-    calls.fail(job, ERROR, true);
+    calls.fail(job, rejection, true);
     await().atMost(PATIENCE).until(() -> calls.state(jobs.queue(), id).getItem().hasEndedAt());
     open(jobs.queue(), id);
     return jobs;
@@ -85,7 +86,7 @@ class DashboardStepErrorsIT extends DashboardWorkflows {
     tab.confirm();
 
     awaitState("waiting");
-    assertThat(tab.text(STEPS)).contains("charge", "Resumed");
+    assertThat(tab.text(STEPS)).contains("charge", "Resumed").doesNotContain("Handler");
     assertThat(page.locator(STEPS + " .tag:text-is('rejected')").count()).isZero();
   }
 
