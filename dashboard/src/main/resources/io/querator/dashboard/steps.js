@@ -65,11 +65,17 @@ function describe({ type, value = '', omitted_bytes, rejected, timed_out, round 
   }
 }
 
-/** @param {JobRecord} record @param {boolean} hides @returns {Step} */
-function ofRecord(record, hides) {
+/** A rerun rewrites a step's error while the job is dead, which must not look like another failure. @param {Job} job @param {JobRecord} record */
+function timeOf({ item }, { type, at }) {
+  const previous = item.events?.findLast(event => millis(event.at) < millis(at));
+  return millis(type === 'attempts' && previous?.kind === 'died' ? previous.at : at);
+}
+
+/** @param {Job} job @param {JobRecord} record @param {boolean} hides @returns {Step} */
+function ofRecord(job, record, hides) {
   const [label, style, outcome] = describe(record, hides);
   const name = html`<span class="soft">${record.loop ? '↳ ' : ''}${label}</span> <b><bdi>${visible(record.name)}</bdi></b>`;
-  return { name, style, outcome, to: millis(record.at) };
+  return { name, style, outcome, to: timeOf(job, record) };
 }
 
 /** Names the step at which a job has died. @param {Job} job @param {import('./types.js').ItemEvent} death */
@@ -128,7 +134,7 @@ function current(job, earliest, hides) {
 
 /** @param {Job} job @param {boolean} hides */
 function stepsOf(job, hides) {
-  const past = [...recordsOf(job).map(one => ofRecord(one, hides)), ...pastEvents(job.item).map(event => ofEvent(job, event)), ...ofJoin(job)].sort((a, b) => a.to - b.to);
+  const past = [...recordsOf(job).map(one => ofRecord(job, one, hides)), ...pastEvents(job.item).map(event => ofEvent(job, event)), ...ofJoin(job)].sort((a, b) => a.to - b.to);
   const all = [...past, ...current(job, past.at(-1)?.to ?? 0, hides)];
   const start = Math.min(producedAt(job.item), all[0].to);
   return all.map((step, i) => ({ ...step, from: step.from ?? all[i - 1]?.to ?? start }));

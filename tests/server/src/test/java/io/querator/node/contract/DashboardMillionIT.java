@@ -58,7 +58,7 @@ class DashboardMillionIT extends DashboardWorkflows {
     long median = millis.get(millis.size() / 2);
     System.out.printf(
         "%d produces: median %d ms, longest %d ms%n", millis.size(), median, millis.getLast());
-    // If a produce had to wait for a call of the search, there would be about ten of them.
+    // If each produce had to wait for a call of the search, only a few dozen would succeed.
     assertThat(millis).hasSizeGreaterThan(100);
     assertThat(millis.getLast()).isLessThan(2_000);
 

@@ -86,7 +86,9 @@ class DashboardStepErrorsIT extends DashboardWorkflows {
     tab.confirm();
 
     awaitState("waiting");
-    assertThat(tab.text(STEPS)).contains("charge", "Resumed").doesNotContain("Handler");
+    assertThat(tab.text(STEPS))
+        .containsSubsequence("charge", "status 422", "Died", "Resumed")
+        .doesNotContain("Handler");
     assertThat(page.locator(STEPS + " .tag:text-is('rejected')").count()).isZero();
   }
 
