@@ -6,12 +6,18 @@ import io.querator.client.message.FailureHandler;
 import io.querator.client.message.QueueProduceItem;
 import io.querator.node.contract.ChainCalls.Leased;
 import java.io.IOException;
+import org.junit.jupiter.api.MethodOrderer;
+import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.TestMethodOrder;
 
 /// An operator who has only the dashboard repairs one workflow and cancels another.
 @Tag("long")
+@TestMethodOrder(MethodOrderer.OrderAnnotation.class)
 class DashboardRepairIT extends DashboardWorkflows {
+  /// This test runs first, because it checks the counts of the whole node.
+  @Order(1)
   @Test
   void findsTheDeadPartAmongAThousandRetriesItAndCancelsAnotherWorkflow() throws IOException {
     String films = calls.queue(queue -> queue.setKeep("1h").setRequestedPartitions(4));
