@@ -141,7 +141,7 @@ record Declarations(QueratorClient client, TaskRules rules) {
     String purpose = "list the schedules of the queue '" + queue + "'";
     if (tasks.stream().anyMatch(ObjectTask::pausesSchedule)) {
       call(purpose, () -> remember.accept(client.schedules(list)));
-    } else if (tasks.stream().anyMatch(task -> task.schedule(rules).isPresent())) {
+    } else if (mayDeclare && tasks.stream().anyMatch(task -> task.schedule(rules).isPresent())) {
       call(purpose, () -> readIfAllowed(() -> client.schedules(list)).ifPresent(remember));
     } else if (mayDeclare) {
       // The list needs partition 0. A worker that only wants to warn must not wait for it.
