@@ -1,6 +1,5 @@
 package io.querator.client.work;
 
-import java.lang.reflect.AnnotatedElement;
 import java.lang.reflect.Constructor;
 import java.lang.reflect.Method;
 import java.lang.reflect.ParameterizedType;
@@ -10,16 +9,20 @@ import java.math.BigDecimal;
 import java.time.Instant;
 import java.time.LocalDate;
 import java.util.ArrayList;
+import java.util.Collection;
+import java.util.HashSet;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.UUID;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/// Saves reading the JSON back for the most common payloads: records without annotations that hold
-/// scalars, lists and further such records. JSON keeps each of their components, so only their own
-/// accessors or constructors could change them.
+/// Saves reading the JSON back for the most common payloads: records that hold scalars, enums,
+/// lists, sets, maps with string keys and further such records. JSON keeps each of their
+/// components, so only their own accessors or constructors could change them.
 final class PlainRecords {
   private static final Set<Class<?>> SCALARS =
       Set.of(
@@ -38,6 +41,14 @@ final class PlainRecords {
         @Override
         protected Optional<Shape> computeValue(Class<?> type) {
           return type.isRecord() ? shapeOf(type) : Optional.empty();
+        }
+      };
+
+  private static final ClassValue<Boolean> PLAIN_ENUMS =
+      new ClassValue<>() {
+        @Override
+        protected Boolean computeValue(Class<?> type) {
+          return type.isEnum() && JsonShapes.keepsEveryConstant(type);
         }
       };
 
@@ -62,11 +73,23 @@ final class PlainRecords {
     if (declared instanceof ParameterizedType generic && generic.getRawType() == List.class) {
       return value == null ? null : copyList(value, generic.getActualTypeArguments()[0]);
     }
+    if (declared instanceof ParameterizedType generic && generic.getRawType() == Map.class) {
+      return value == null ? null : copyMap(value, generic.getActualTypeArguments());
+    }
+    if (declared instanceof ParameterizedType generic && generic.getRawType() == Set.class) {
+      Object copy = value == null ? null : copyList(value, generic.getActualTypeArguments()[0]);
+      return copy instanceof List<?> elements ? new HashSet<>(elements) : copy;
+    }
+    if (declared == Object.class) {
+      return value instanceof String || value instanceof Boolean || value instanceof Integer
+          ? value
+          : UNKNOWN;
+    }
     if (!(declared instanceof Class<?> type)
         || (value != null && !type.isPrimitive() && value.getClass() != type)) {
       return UNKNOWN;
     }
-    if (type.isPrimitive() || SCALARS.contains(type)) {
+    if (type.isPrimitive() || SCALARS.contains(type) || (value != null && PLAIN_ENUMS.get(type))) {
       return value;
     }
     Optional<Shape> shape = SHAPES.get(type);
@@ -77,8 +100,8 @@ final class PlainRecords {
   }
 
   private static Object copyList(Object value, Type declared) throws ReflectiveOperationException {
-    // A list that is not of the JDK may have its own serializer.
-    if (!(value instanceof List<?> list) || list.getClass().getClassLoader() != null) {
+    // A collection that is not of the JDK may have its own serializer.
+    if (!(value instanceof Collection<?> list) || list.getClass().getClassLoader() != null) {
       return UNKNOWN;
     }
     List<@Nullable Object> copies = new ArrayList<>(list.size());
@@ -88,6 +111,23 @@ final class PlainRecords {
         return UNKNOWN;
       }
       copies.add(copy);
+    }
+    return copies;
+  }
+
+  private static Object copyMap(Object value, Type[] declared) throws ReflectiveOperationException {
+    if (declared[0] != String.class
+        || !(value instanceof Map<?, ?> map)
+        || map.getClass().getClassLoader() != null) {
+      return UNKNOWN;
+    }
+    Map<String, @Nullable Object> copies = new LinkedHashMap<>();
+    for (Map.Entry<?, ?> entry : map.entrySet()) {
+      Object copy = copy(entry.getValue(), declared[1]);
+      if (copy == UNKNOWN || !(entry.getKey() instanceof String key)) {
+        return UNKNOWN;
+      }
+      copies.put(key, copy);
     }
     return copies;
   }
@@ -115,14 +155,7 @@ final class PlainRecords {
             && accessors.stream().allMatch(Method::trySetAccessible)
             && Stream.of(type.getDeclaredMethods())
                 .noneMatch(one -> one.getName().matches("(get|is|set).+"))
-            && lackAnnotations(type, constructors[0])
-            && lackAnnotations(constructors[0].getParameters())
-            && lackAnnotations(type.getDeclaredFields())
-            && lackAnnotations(type.getDeclaredMethods());
+            && JsonShapes.keepsEveryComponent(type, constructors[0]);
     return plain ? Optional.of(new Shape(constructors[0], accessors)) : Optional.empty();
-  }
-
-  private static boolean lackAnnotations(AnnotatedElement... elements) {
-    return Stream.of(elements).allMatch(element -> element.getAnnotations().length == 0);
   }
 }

@@ -158,7 +158,9 @@ final class ValueComparison {
         return change.under("[]");
       }
     }
-    return compareInOrder(sortByJson(rest), sortByJson(unpaired.values()));
+    return rest.isEmpty() && unpaired.isEmpty()
+        ? null
+        : compareInOrder(sortByJson(rest), sortByJson(unpaired.values()));
   }
 
   /// Pairs the elements of sets that have no `equals`.
