@@ -58,7 +58,7 @@ class ArchitectureTest {
           .resideInAPackage("..work.legacy")
           .should()
           .onlyHaveDependentClassesThat()
-          .haveNameMatching(".*[.]work[.](legacy[.]|LegacyErrors).*");
+          .haveNameMatching(".*[.]work[.](legacy[.]|LegacyHost).*");
 
   @ArchTest
   static final ArchRule ITS_MESSAGES_KNOW_NOTHING_ELSE =

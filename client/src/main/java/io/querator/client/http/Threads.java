@@ -4,6 +4,12 @@ package io.querator.client.http;
 public final class Threads {
   private Threads() {}
 
+  /// Java 17 has no `Thread.isVirtual()`.
+  public static boolean isVirtual(Thread thread) {
+    String type = thread.getClass().getName();
+    return type.startsWith("java.lang.") && type.endsWith("VirtualThread");
+  }
+
   /// Returns an unstarted daemon thread. It inherits no thread-local values, because it outlives
   /// the request or item that happened to cause its creation.
   public static Thread daemon(String name, Runnable task) {

@@ -3,6 +3,7 @@ package io.querator.client.task;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import com.google.protobuf.Timestamp;
+import io.querator.client.Call;
 import io.querator.client.GoDuration;
 import io.querator.client.QueratorClient;
 import io.querator.client.QueratorException;
@@ -175,6 +176,22 @@ public final class Job<R> implements JobHandle {
     return status.state() == JobState.GONE ? name : new Name(status.item().getOrigin(), "");
   }
 
+  /// The modes before 0.6 look a job up only to warn, so their key may lack the permission for it.
+  private void warnOfAnotherKind() {
+    if (expectedKind.isEmpty() || rules.since06()) {
+      return;
+    }
+    try {
+      checkKind(
+          client.call(
+              Call.QUEUE_WAIT,
+              QueueWaitRequest.newBuilder().setQueueName(queue).setAlias(name.alias()).build(),
+              Duration.ofSeconds(2)));
+    } catch (QueratorException e) {
+      // The call that follows reports every problem that concerns it.
+    }
+  }
+
   static <R> R decode(TaskRules rules, String result, Class<R> type) {
     try {
       return rules
@@ -240,6 +257,7 @@ public final class Job<R> implements JobHandle {
 
   /// @param reason is passed to a running handler, and to those who wait for the result
   public CancelOutcome cancel(String reason) {
+    warnOfAnotherKind();
     Name target = target();
     QueueCancelRequest.Builder request =
         QueueCancelRequest.newBuilder()

@@ -280,12 +280,25 @@ final class Attempt {
     // A step that was running at a wait or a halt finishes, together with the steps inside it.
     RunningStep enclosing = RunningStep.current();
     if (failure != null
-        || ((waiting != null || halted) && (enclosing == null || enclosing.unwound))) {
+        || ((waiting != null || halted)
+            && (enclosing == null ? !worksForRunningStep() : enclosing.unwound))) {
       if (halted) {
         markCreator();
       }
       throw unwind();
     }
+  }
+
+  /// Whether, since 0.6, this thread runs inner steps for a step that can still succeed.
+  private synchronized boolean worksForRunningStep() {
+    RunningStep creator = RunningStep.creatorOfThread();
+    return rules.since06()
+        && creator != null
+        && running.contains(creator)
+        && !creator.incomplete
+        && !creator.unwound
+        && creator.innerError == null
+        && RunningStep.isThreadOfOneTask();
   }
 
   void checkNotClosed() {

@@ -46,8 +46,12 @@ public record Ending(Kind kind, String error, @Nullable Duration delay) {
   /// Returns the outcome for an exception that a handler has thrown.
   static Ending of(Throwable thrown) {
     return thrown instanceof Verdict verdict
-        ? verdict.ending()
+        ? verdict.ending().masked()
         : retried(Throwables.describe(thrown));
+  }
+
+  private Ending masked() {
+    return new Ending(kind, Credentials.mask(error), delay);
   }
 
   /// Like [#of], with the stack trace of a failure after the first line of its error.

@@ -50,7 +50,8 @@ final class ErrorFacts {
     // Spring quotes the response at the end of its message.
     int quote = body == null ? -1 : text.indexOf(": \"");
     String own = quote < 0 ? text : text.substring(0, quote);
-    return QUERY.matcher(USER_INFO.matcher(own).replaceAll("://")).replaceAll("$1");
+    return Credentials.mask(
+        QUERY.matcher(USER_INFO.matcher(own).replaceAll("://")).replaceAll("$1"));
   }
 
   /// Reads a number, or an object such as Spring's `HttpStatus`, as an HTTP status.

@@ -52,7 +52,7 @@ record FailedSteps(Attempt attempt, Records records) {
   }
 
   Checkpoint storeRejection(Step<?> step, Reject reject) {
-    String reason = reject.ending().error();
+    String reason = (attempt.rules.since06() ? Ending.of(reject) : reject.ending()).error();
     reject
         .failure(attempt.rules.failureBody())
         .ifPresent(failure ->

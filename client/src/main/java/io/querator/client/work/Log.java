@@ -103,7 +103,7 @@ final class Log {
 
   private static void withCause(Level level, String text, Throwable cause) {
     try {
-      LOGGER.log(level, text, cause);
+      LOGGER.log(level, text, Credentials.mask(cause));
     } catch (RuntimeException | StackOverflowError unprintable) {
       LOGGER.log(level, text + error(Throwables.describe(cause)));
     }

@@ -180,6 +180,7 @@ final class Loops {
       round.ended = true;
     }
     steps.strays().checkNoneSkipped(round);
+    steps.rejections().check(round);
     errors.roundEnded(round);
   }
 

@@ -13,6 +13,7 @@ public final class Reject extends Verdict {
   private boolean stored;
   private transient @Nullable StepFailure failure;
   private @Nullable Throwable replaced;
+  private transient volatile @Nullable Runnable onRead;
 
   /// @param reason the item's `error` in the dead-letter queue. It may be null, so that you can
   ///   pass any exception's message
@@ -32,7 +33,23 @@ public final class Reject extends Verdict {
     return failure(false);
   }
 
+  @Override
+  public String getMessage() {
+    markRead();
+    return requireNonNullElse(super.getMessage(), "");
+  }
+
+  /// See [UnreadRejections].
+  void onRead(Runnable listener) {
+    onRead = listener;
+  }
+
+  private void markRead() {
+    Optional.ofNullable(onRead).ifPresent(Runnable::run);
+  }
+
   Optional<StepFailure> failure(boolean withBody) {
+    markRead();
     Throwable cause = getCause();
     if (cause == null) {
       return Optional.ofNullable(failure);

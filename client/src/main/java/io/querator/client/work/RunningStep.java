@@ -1,9 +1,11 @@
 package io.querator.client.work;
 
+import io.querator.client.http.Threads;
 import java.lang.ref.WeakReference;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.Callable;
+import java.util.concurrent.ThreadPoolExecutor;
 import org.jspecify.annotations.Nullable;
 
 /// A step whose code is executing. Owned by the thread that executes it.
@@ -29,15 +31,20 @@ final class RunningStep {
   final List<Records.Key> nested = new ArrayList<>();
 
   /// The attempt was ended inside the step, so what the step returns or throws is not its outcome.
-  boolean unwound;
+  volatile boolean unwound;
 
   /// The error of a step inside this one, which since 0.6 is also this step's error.
-  @Nullable Throwable innerError;
+  volatile @Nullable Throwable innerError;
 
   boolean caughtInnerError;
 
+  @Nullable String warningOnReturn;
+
   /// Set by a thread that this step has created, if a step on it has failed or could not start.
   volatile boolean incomplete;
+
+  /// Null unless the handler could cancel this step, because it runs on another thread.
+  volatile @Nullable Interrupts interrupts;
 
   RunningStep(Attempt attempt, Step<?> step) {
     this.attempt = attempt;
@@ -51,6 +58,21 @@ final class RunningStep {
     return creator == null || current() != null ? null : creator.get();
   }
 
+  /// Whether the current thread was created for a single task. A pool's thread may have been
+  /// created by one step, and then work for any code.
+  static boolean isThreadOfOneTask() {
+    return Threads.isVirtual(Thread.currentThread())
+        && StackWalker.getInstance()
+            .walk(frames ->
+                frames.noneMatch(
+                    frame -> frame.getClassName().equals(ThreadPoolExecutor.class.getName())));
+  }
+
+  boolean wasCancelled() {
+    Interrupts watched = interrupts;
+    return watched != null && watched.happened();
+  }
+
   /// Returns the innermost step that the current thread is executing.
   static @Nullable RunningStep current() {
     return CURRENT.get();
@@ -60,6 +82,9 @@ final class RunningStep {
   @Nullable Object call(Callable<?> code) throws Exception {
     try {
       Object value = callAsCurrent(code);
+      if (warningOnReturn != null) {
+        Log.warnOnce(warningOnReturn, attempt.queue);
+      }
       if (innerError == null) {
         return value;
       }

@@ -9,7 +9,12 @@ import org.jspecify.annotations.Nullable;
 
 /// Runs the steps of one [Attempt], or returns their stored outcomes. Thread-safe.
 record Steps(
-    Attempt attempt, Records records, StepErrors errors, FailedSteps failed, StraySteps strays) {
+    Attempt attempt,
+    Records records,
+    StepErrors errors,
+    FailedSteps failed,
+    StraySteps strays,
+    UnreadRejections rejections) {
   <R> R once(Step<R> step, Callable<?> code) throws Exception {
     strays.called(step);
     try {
@@ -25,6 +30,7 @@ record Steps(
   int begin(Step<?> step) throws Exception {
     checkNotCancelled(step);
     claim(step.scope(), Key.ofStep(step.name()), Use.ONCE);
+    rejections.called(step);
     int call = step.scope().countCall(step.name());
     Optional<Throwable> copy = errors.replay(step, call);
     if (copy.isPresent()) {
@@ -47,7 +53,7 @@ record Steps(
 
   private <R> R read(Step<R> step, Checkpoint outcome) {
     if (outcome.getRejected()) {
-      throw failed.rejection(step, outcome.getValue());
+      throw rejections.watch(step, failed.rejection(step, outcome.getValue()));
     }
     errors.stepReturned();
     return StoredValues.decodeEarlier(attempt, step.toString(), outcome.getValue(), step.type());
@@ -80,6 +86,7 @@ record Steps(
         throw attempt.reject(
             step + " has returned Loop.again or Loop.done; return that from the round itself");
       }
+      rejections.checkInside(running);
       // The handler may already have ended, and is judged as soon as this step has.
       errors.stepReturned();
       return StoredValues.store(attempt, step, value);
@@ -94,6 +101,7 @@ record Steps(
       strays.ended(running.step);
     } finally {
       attempt.stepEnded(running);
+      Optional.ofNullable(running.interrupts).ifPresent(Interrupts::stopWatching);
     }
   }
 
@@ -133,8 +141,13 @@ record Steps(
   <V> Optional<V> saved(Scope scope, String name, Class<V> type) {
     Scope owner = records.find(scope.key(name)).isPresent() ? scope : Scope.outside();
     Optional<Checkpoint> found = records.find(owner.key(name));
-    if (found.isPresent() && found.get().getRejected() && attempt.rules.since06()) {
-      throw failed.rejection(new Step<>(owner, name, type, 0, type), found.get().getValue());
+    if (found.isPresent() && found.get().getRejected()) {
+      if (attempt.rules.since06()) {
+        throw failed.rejection(new Step<>(owner, name, type, 0, type), found.get().getValue());
+      }
+      Log.outdated(
+          "saved reads the text of a step's rejection as its value; call the step, and catch Reject",
+          attempt.queue);
     }
     return found.map(saved ->
         StoredValues.decodeSaved(attempt, scope.describe("saved value", name), saved, type));

@@ -4,6 +4,7 @@ import io.querator.client.message.Checkpoint;
 import io.querator.client.work.Records.Key;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -11,8 +12,8 @@ import java.util.concurrent.ConcurrentHashMap;
 
 /// Keeps a job from completing without a step that a stored step may contain. Thread-safe.
 ///
-/// A step on a pool's thread may run inside the step of the handler's thread, or beside it. If such
-/// a *stray* step fails or cannot start, the other step may still be stored. The next attempt shows
+/// A step on a pool's thread may run inside the step of any other thread, or beside it. If such a
+/// *stray* step fails or cannot start, the other step may still be stored. The next attempt shows
 /// the difference, because it calls a sibling again, but skips an inner step. So unfinished stray
 /// steps are recorded, and checked when the job or their round ends.
 final class StraySteps {
@@ -23,7 +24,9 @@ final class StraySteps {
 
   private final Attempt attempt;
   private final Records records;
-  private final Map<Step<?>, Stray> open = new ConcurrentHashMap<>();
+
+  /// For each stray step, the steps that were running when it was called.
+  private final Map<Step<?>, List<RunningStep>> open = new ConcurrentHashMap<>();
 
   /// @param during the stored names of the steps that may contain it
   private record Stray(String step, List<String> during) {}
@@ -39,23 +42,29 @@ final class StraySteps {
         || RunningStep.current() != null) {
       return;
     }
-    // The steps of other threads do not count, because they usually belong to the same fan-out.
-    RunningStep creator = RunningStep.creatorOfThread();
-    List<String> during =
-        attempt.findSteps(other -> other.onHandlerThread || other.equals(creator)).stream()
-            .map(other -> other.step.scope().storedName(other.step.name()))
-            .toList();
+    List<RunningStep> during = attempt.findSteps(other -> true);
     if (!during.isEmpty()) {
-      open.put(step, new Stray(step.name(), during));
+      open.put(
+          step,
+          during.stream()
+              .sorted(Comparator.comparing(other -> !other.onHandlerThread))
+              .limit(RECORDED_MAX)
+              .toList());
     }
   }
 
   /// Records a stray step that has no outcome, before an outer step can catch its error.
   void ended(Step<?> step) {
-    Stray stray = open.isEmpty() ? null : open.remove(step);
-    if (stray == null || hasOutcome(step.scope(), stray) || attempt.cancelled.isDone()) {
+    List<RunningStep> during = open.isEmpty() ? null : open.remove(step);
+    if (during == null || hasOutcome(step.scope(), step.name()) || attempt.cancelled.isDone()) {
       return;
     }
+    Stray stray =
+        new Stray(
+            step.name(),
+            during.stream()
+                .map(other -> other.step.scope().storedName(other.step.name()))
+                .toList());
     // The outer step may have cancelled this one, and an interrupt would fail the write.
     boolean interrupted = Thread.interrupted();
     try {
@@ -101,11 +110,11 @@ final class StraySteps {
   private List<Stray> unfinished(Scope scope) {
     return records.find(scope.key(NAME), Stray[].class).stream()
         .flatMap(Arrays::stream)
-        .filter(stray -> !hasOutcome(scope, stray))
+        .filter(stray -> !hasOutcome(scope, stray.step()))
         .toList();
   }
 
-  private boolean hasOutcome(Scope scope, Stray stray) {
-    return records.find(scope.key(stray.step())).isPresent();
+  private boolean hasOutcome(Scope scope, String step) {
+    return records.find(scope.key(step)).isPresent();
   }
 }

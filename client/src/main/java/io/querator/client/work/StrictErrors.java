@@ -23,7 +23,7 @@ import org.jspecify.annotations.Nullable;
 final class StrictErrors implements StepErrors {
   private final Attempt attempt;
   private final FailedSteps failedSteps;
-  private final LegacyErrors inherited;
+  private final LegacyHost inherited;
   private final Queue<Failure> failures = new ConcurrentLinkedQueue<>();
 
   /// The longest delay that a step with `attempts` has asked for.
@@ -36,7 +36,7 @@ final class StrictErrors implements StepErrors {
   private record Failure(RunningStep running, Throwable error) {}
 
   /// @param inherited replays the errors that the job has stored before its code moved to 0.6
-  StrictErrors(Attempt attempt, FailedSteps failedSteps, LegacyErrors inherited) {
+  StrictErrors(Attempt attempt, FailedSteps failedSteps, LegacyHost inherited) {
     this.attempt = attempt;
     this.failedSteps = failedSteps;
     this.inherited = inherited;
@@ -57,10 +57,10 @@ final class StrictErrors implements StepErrors {
       return;
     }
     boolean onHandlerThread = Attempt.current().isPresent();
-    if (onHandlerThread) {
+    if (!attempt.isHalted()) {
       // After Future.cancel, the handler is usually here before the step has noticed its interrupt.
       attempt
-          .findSteps(step -> step.thread.isInterrupted())
+          .findSteps(RunningStep::wasCancelled)
           .forEach(
               running -> end(running, new CancellationException(running.step + " was cancelled")));
     }
@@ -73,6 +73,9 @@ final class StrictErrors implements StepErrors {
 
   @Override
   public OnError stepStarts(RunningStep running, int call) {
+    if (!running.onHandlerThread && running.outer == null) {
+      running.interrupts = new Interrupts();
+    }
     return error -> {
       Throwable meant = Throwables.normalize(attempt.unwrapVerdict(error));
       if (running.step.attempts() > 0) {

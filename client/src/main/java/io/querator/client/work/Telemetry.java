@@ -220,7 +220,9 @@ final class Telemetry {
       Attributes attributes = type.attributes();
       if (failure != null) {
         String error = failure.getClass().getName();
-        span.setStatus(StatusCode.ERROR).setAttribute(ERROR, error).recordException(failure);
+        span.setStatus(StatusCode.ERROR)
+            .setAttribute(ERROR, error)
+            .recordException(Credentials.mask(failure));
         attributes = attributes.toBuilder().put(ERROR, error).build();
       }
       type.duration().record((System.nanoTime() - begunNanos) / 1e9, attributes, context);

@@ -15,6 +15,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.ExecutionException;
+import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -93,15 +94,25 @@ final class Throwables {
   }
 
   /// Describes an exception with its causes and suppressed exceptions, such as `java.lang.
-  /// IllegalStateException: upload failed; caused by java.io.IOException: disk full`.
+  /// IllegalStateException: upload failed; caused by java.io.IOException: disk full`. Credentials
+  /// are masked.
   static String describe(Throwable thrown) {
+    return describe(thrown, Credentials::mask);
+  }
+
+  /// @param filter changes the text of each exception before it is cut
+  static String describe(Throwable thrown, UnaryOperator<String> filter) {
     StringBuilder text = new StringBuilder();
-    append("", thrown, text, Collections.newSetFromMap(new IdentityHashMap<>()));
+    append("", thrown, filter, text, Collections.newSetFromMap(new IdentityHashMap<>()));
     return text.toString();
   }
 
   private static void append(
-      String prefix, Throwable thrown, StringBuilder text, Set<Throwable> seen) {
+      String prefix,
+      Throwable thrown,
+      UnaryOperator<String> filter,
+      StringBuilder text,
+      Set<Throwable> seen) {
     if (seen.size() == PARTS_MAX || !seen.add(thrown)) {
       return;
     }
@@ -109,7 +120,7 @@ final class Throwables {
     Throwable cause = null;
     try {
       cause = thrown.getCause();
-      part = thrown.toString().strip();
+      part = filter.apply(thrown.toString().strip());
     } catch (Throwable unprintable) {
       part = thrown.getClass().getName();
     }
@@ -119,10 +130,10 @@ final class Throwables {
       text.append(prefix).append(part, 0, chars);
     }
     if (cause != null) {
-      append("; caused by ", cause, text, seen);
+      append("; caused by ", cause, filter, text, seen);
     }
     for (Throwable suppressed : thrown.getSuppressed()) {
-      append("; suppressed ", suppressed, text, seen);
+      append("; suppressed ", suppressed, filter, text, seen);
     }
   }
 

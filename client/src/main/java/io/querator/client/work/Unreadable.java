@@ -20,7 +20,7 @@ final class Unreadable {
 
   private static final int REASON_BYTES_MAX = 2_000;
   private static final String REMEDY =
-      "; deploy code that can read it: give a new field a default, or list a removed field in @Retired";
+      "; deploy code that can read it: give a new field a default, read a renamed field under its old name too (@JsonAlias), or list a field that no job needs in @Retired";
 
   private final Attempt attempt;
   private final Records records;

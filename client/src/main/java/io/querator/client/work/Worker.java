@@ -111,8 +111,8 @@ public final class Worker implements AutoCloseable {
     }
     Thread thread = threads.newThread(this::runLoop);
     thread.start();
-    // A virtual thread is always a daemon. Java 17 has no Thread.isVirtual().
-    if (thread.getClass().getName().matches("java[.]lang[.].*VirtualThread")) {
+    // A virtual thread is always a daemon.
+    if (Threads.isVirtual(thread)) {
       keepJvmAlive(() -> {
         try {
           thread.join();

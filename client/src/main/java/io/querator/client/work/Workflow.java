@@ -14,10 +14,17 @@ record Workflow(
   static Workflow of(Attempt attempt) {
     Records records = new Records(attempt);
     FailedSteps failed = new FailedSteps(attempt, records);
-    LegacyErrors legacy = new LegacyErrors(attempt, records, failed);
+    LegacyHost legacy = new LegacyHost(attempt, records, failed);
     StepErrors errors =
         attempt.rules.since06() ? new StrictErrors(attempt, failed, legacy) : legacy;
-    Steps steps = new Steps(attempt, records, errors, failed, new StraySteps(attempt, records));
+    Steps steps =
+        new Steps(
+            attempt,
+            records,
+            errors,
+            failed,
+            new StraySteps(attempt, records),
+            new UnreadRejections(attempt));
     return new Workflow(
         records,
         errors,
@@ -40,6 +47,7 @@ record Workflow(
     errors.conclude(thrown, waiting != null);
     if (thrown == null && waiting == null && !attempt.isHalted() && !attempt.outputs.isSplit()) {
       steps.strays().checkNoneSkipped(loops.outside);
+      steps.rejections().check(loops.outside);
     }
     if (waiting != null && waiting.isGather()) {
       gathers.keepLastResults();

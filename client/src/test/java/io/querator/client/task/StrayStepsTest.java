@@ -79,6 +79,13 @@ final class StrayStepsTest extends WorkflowFixture {
   }
 
   @Test
+  void noticesASkippedInnerStepWhenTheOuterStepIsOnAnotherThreadToo() {
+    run(item -> fork(() -> pay(item)).get());
+
+    assertRejected("'card' " + SKIPPED + ", because 'pay'", "declined", "swallowed");
+  }
+
+  @Test
   void endsNoRoundThatHasSkippedAnInnerStep() {
     run(item ->
         item.loop(

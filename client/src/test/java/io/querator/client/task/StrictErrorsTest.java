@@ -262,6 +262,22 @@ final class StrictErrorsTest extends WorkflowFixture {
   }
 
   @Test
+  void storesNoCredentialThatAnExceptionQuotes() {
+    Exception error = new IOException("no driver for jdbc:x:shop?password=hunter2");
+
+    run(item -> {
+      try {
+        item.once("a", StepOptions.attempts(2), failing("a", error));
+      } catch (Reject e) {
+        item.once("b", failing("b", new Reject(error.getMessage(), error)));
+      }
+    });
+
+    assertRejected("password=***", "a", "a", "b");
+    assertThat(checkpoints().toString()).doesNotContain("hunter2");
+  }
+
+  @Test
   void refusesAStepInsideATransaction() {
     node.run(
         tasks

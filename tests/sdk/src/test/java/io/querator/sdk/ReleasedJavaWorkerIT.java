@@ -18,7 +18,6 @@ import org.junit.jupiter.api.extension.ExtendWith;
 /// Workers with the released Java client and with today's client share a queue during a deploy.
 @Order(2)
 @ExtendWith(Nodes.Shared.class)
-@Tag("long")
 final class ReleasedJavaWorkerIT {
   private static final String[] SAGA = {
     "once:a",

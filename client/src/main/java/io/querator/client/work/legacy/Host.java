@@ -1,5 +1,6 @@
 package io.querator.client.work.legacy;
 
+import io.querator.client.message.Checkpoint;
 import io.querator.client.work.Verdict;
 import java.lang.reflect.Type;
 import java.util.Optional;
@@ -25,6 +26,35 @@ public interface Host {
 
     void warn(String message);
   }
+
+  /// A call whose code has been executed in this attempt.
+  interface StepRun extends StepCall {
+    /// Returns zero if the step has no limit of its own.
+    int attempts();
+
+    boolean isNested();
+
+    /// Lets the handler call the step and its inner steps again.
+    void freeNames();
+
+    void warnIfOuterStepReturns(String message);
+
+    int errorCount();
+
+    void storeCount(int count, Throwable error);
+
+    Checkpoint storeRejection(int count, Throwable error);
+  }
+
+  boolean isLastAttempt();
+
+  void warnOnce(String message);
+
+  /// Returns a wrapped verdict, or else `thrown` in a form that can be printed.
+  Throwable normalize(Throwable thrown);
+
+  /// Throws any exception unchanged.
+  RuntimeException rethrow(Throwable thrown);
 
   boolean isWaiting();
 

@@ -2,7 +2,7 @@
 /// API, and its behaviour is frozen.
 ///
 /// Those modes store a copy of the error, and infer from the handler's next actions whether the
-/// step should run again. Start with `CaughtErrors`, which sees the worker only through `Host`.
+/// step should run again. Start with `LegacyErrors`, which sees the worker only through `Host`.
 @NullMarked
 package io.querator.client.work.legacy;
 

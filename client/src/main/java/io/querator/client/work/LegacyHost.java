@@ -1,21 +1,26 @@
 package io.querator.client.work;
 
+import static java.util.Objects.requireNonNull;
+
 import io.querator.client.message.Checkpoint;
 import io.querator.client.work.legacy.CaughtErrors;
 import io.querator.client.work.legacy.Host;
+import io.querator.client.work.legacy.LegacyErrors;
 import java.lang.reflect.Type;
 import java.util.Optional;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/// Connects an [Attempt] to the package `legacy`, for the modes before 0.6. Thread-safe.
-final class LegacyErrors implements StepErrors, Host {
+/// Connects an [Attempt] to the package `legacy`, for the modes before 0.6. It only forwards calls,
+/// so that the worker's classes need not be public. Thread-safe.
+final class LegacyHost implements StepErrors, Host {
   private final Attempt attempt;
   private final Records records;
   private final FailedSteps failedSteps;
   private final CaughtErrors caught = new CaughtErrors(this);
+  private final LegacyErrors errors = new LegacyErrors(this, caught);
 
-  LegacyErrors(Attempt attempt, Records records, FailedSteps failedSteps) {
+  LegacyHost(Attempt attempt, Records records, FailedSteps failedSteps) {
     this.attempt = attempt;
     this.records = records;
     this.failedSteps = failedSteps;
@@ -33,60 +38,18 @@ final class LegacyErrors implements StepErrors, Host {
 
   @Override
   public void beforeAction() {
-    if (RunningStep.current() == null) {
-      warnIfContinued();
-      caught.store();
-    }
-  }
-
-  private void warnIfContinued() {
-    if (!caught.areAllStored()) {
-      Log.warnOnce(
-          "the handler continued after a step's error, so a replay may take another path; use Strictness.V0_6, give the step attempts and catch Reject",
-          attempt.queue);
-    }
+    errors.beforeAction(RunningStep.current() != null);
   }
 
   @Override
   public OnError stepStarts(RunningStep running, int call) {
-    Step<?> step = running.step;
     long mark = caught.mark();
-    return error -> {
-      caught.withdrawNested(error, mark);
-      if (step.attempts() > 0) {
-        return countError(step, Throwables.normalize(error));
-      }
-      running.nested.forEach(step.scope()::free);
-      step.scope().free(Records.Key.ofStep(step.name()));
-      if (running.outer == null) {
-        caught.add(new RecordedCall(step, call), error);
-      }
-      throw Throwables.rethrow(error);
-    };
-  }
-
-  /// Stores the step as rejected if this was its last error, and otherwise fails the attempt.
-  private Checkpoint countError(Step<?> step, Throwable error) {
-    if (error instanceof GiveBack) {
-      throw attempt.fail(error);
-    }
-    int count = failedSteps.count(step) + 1;
-    if (count >= step.attempts() || attempt.isLast()) {
-      return failedSteps.storeOutcome(step, FailedSteps.exhausted(step, count, error));
-    }
-    failedSteps.storeCount(step, count, error, null);
-    throw attempt.fail(error);
+    return error -> errors.stepThrew(new Execution(running, call), mark, error);
   }
 
   @Override
   public void conclude(@Nullable Throwable thrown, boolean waiting) {
-    if (waiting) {
-      caught.beforeWait(thrown);
-    } else if (thrown != null) {
-      caught.handlerThrew(thrown);
-    } else {
-      warnIfContinued();
-    }
+    errors.conclude(thrown, waiting);
   }
 
   @Override
@@ -130,6 +93,11 @@ final class LegacyErrors implements StepErrors, Host {
   }
 
   @Override
+  public RuntimeException rethrow(Throwable thrown) {
+    throw Throwables.rethrow(thrown);
+  }
+
+  @Override
   public boolean isStoredRejection(Throwable thrown) {
     return thrown instanceof Reject reject && reject.isStored();
   }
@@ -151,7 +119,7 @@ final class LegacyErrors implements StepErrors, Host {
 
   @Override
   public String describe(Throwable thrown) {
-    return Throwables.describe(thrown);
+    return Throwables.describe(thrown, text -> text);
   }
 
   @Override
@@ -174,7 +142,68 @@ final class LegacyErrors implements StepErrors, Host {
     return Json.convert(value, type);
   }
 
-  private final class RecordedCall implements StepCall {
+  @Override
+  public boolean isLastAttempt() {
+    return attempt.isLast();
+  }
+
+  @Override
+  public Throwable normalize(Throwable thrown) {
+    return Throwables.normalize(thrown);
+  }
+
+  @Override
+  public void warnOnce(String message) {
+    Log.warnOnce(message, attempt.queue);
+  }
+
+  private final class Execution extends RecordedCall implements StepRun {
+    private final RunningStep running;
+
+    Execution(RunningStep running, int call) {
+      super(running.step, call);
+      this.running = running;
+    }
+
+    @Override
+    public int attempts() {
+      return running.step.attempts();
+    }
+
+    @Override
+    public boolean isNested() {
+      return running.outer != null;
+    }
+
+    @Override
+    public void freeNames() {
+      running.nested.forEach(running.step.scope()::free);
+      running.step.scope().free(Records.Key.ofStep(running.step.name()));
+    }
+
+    @Override
+    public void warnIfOuterStepReturns(String message) {
+      requireNonNull(running.outer).warningOnReturn = message;
+    }
+
+    @Override
+    public int errorCount() {
+      return failedSteps.count(running.step);
+    }
+
+    @Override
+    public void storeCount(int count, Throwable error) {
+      failedSteps.storeCount(running.step, count, error, null);
+    }
+
+    @Override
+    public Checkpoint storeRejection(int count, Throwable error) {
+      return failedSteps.storeOutcome(
+          running.step, FailedSteps.exhausted(running.step, count, error));
+    }
+  }
+
+  private class RecordedCall implements StepCall {
     private final Step<?> step;
     private final String name;
 
