@@ -101,7 +101,7 @@ final class ListCheckpointsHandler
     return partition.on(queue, slot, request, context, TIMEOUT);
   }
 
-  private QueueCheckpointsResponse handleIn(
+  QueueCheckpointsResponse handleIn(
       ServedQueue queue,
       PartitionSlot slot,
       QueueCheckpointsRequest request,

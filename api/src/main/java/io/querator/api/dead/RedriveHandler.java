@@ -7,14 +7,21 @@ import io.querator.api.CallHandler;
 import io.querator.api.QueueLookup;
 import io.querator.api.Refusals;
 import io.querator.api.RequestContext;
+import io.querator.api.checkpoint.StepReruns;
+import io.querator.api.field.CheckpointFields;
 import io.querator.api.field.Deadlines;
 import io.querator.api.field.Texts;
+import io.querator.api.item.FindItemHandler;
+import io.querator.api.job.JobRoutes;
 import io.querator.api.route.PartitionCall;
 import io.querator.api.route.Routes;
 import io.querator.client.Call;
 import io.querator.client.Permission;
 import io.querator.client.message.QueueRedriveRequest;
 import io.querator.client.message.QueueRedriveResponse;
+import io.querator.client.message.StorageItem;
+import io.querator.client.message.StorageItemsFindRequest;
+import io.querator.queue.ItemId;
 import io.querator.service.NodeService;
 import io.querator.service.ServedQueue;
 import io.querator.service.routing.PartitionSlot;
@@ -32,24 +39,33 @@ final class RedriveHandler implements CallHandler<QueueRedriveRequest, QueueRedr
   private final NodeService service;
   private final QueueLookup queues;
   private final Deadlines deadlines;
+  private final FindItemHandler letters;
+  private final StepReruns reruns;
   private final PartitionCall<QueueRedriveRequest, QueueRedriveResponse> partition;
 
   RedriveHandler(NodeService service, QueueLookup queues, Deadlines deadlines, Routes routes) {
     this.service = service;
     this.queues = queues;
     this.deadlines = deadlines;
+    letters = new FindItemHandler(queues, deadlines, routes);
+    reruns = new StepReruns(service, routes);
     partition =
-        routes.onPartitions(Call.QUEUE_REDRIVE, QueueRedriveRequest::getDeadQueue, this::countIn);
+        routes.onPartitions(Call.QUEUE_REDRIVE, QueueRedriveRequest::getDeadQueue, this::handleIn);
   }
 
-  /// The part of a dry run that counts the items of one partition.
+  /// The part that counts the items of one partition for a dry run, or that clears a step.
   CallHandler<QueueRedriveRequest, QueueRedriveResponse> part() {
     return partition;
   }
 
-  private QueueRedriveResponse countIn(
+  private QueueRedriveResponse handleIn(
       ServedQueue queue, PartitionSlot slot, QueueRedriveRequest request, RequestContext context) {
-    context.access().markDryRun();
+    if (!request.getRerunStep().isEmpty()) {
+      return reruns.handle(queue, slot, request, context);
+    }
+    if (!context.access().isCheckedHere()) {
+      context.access().markDryRun(); // On the receiving node, a count may precede a real redrive.
+    }
     return RedriveMessages.counted(
         Refusals.value(
             slot.index(),
@@ -63,11 +79,57 @@ final class RedriveHandler implements CallHandler<QueueRedriveRequest, QueueRedr
     ServedQueue queue = queues.find(request.getDeadQueue(), context.access());
     checkTargets(request, queue, context.access());
     var _ = redrive(request, context); // Refuses an invalid request before any item is looked up.
+    boolean rerunsStep = !request.getRerunStep().isEmpty();
+    if (rerunsStep) {
+      CheckpointFields.check(request);
+    }
     awaitDrift();
     DeadLetterIds.Resolved resolved = new DeadLetterIds(service, queue, context).resolve(request);
-    return execute(queue, resolved.request(), context).toBuilder()
-        .addAllNotFound(resolved.notFound())
-        .build();
+    QueueRedriveRequest plain = resolved.request().toBuilder().clearRerunStep().build();
+    if (rerunsStep && resolved.notFound().isEmpty()) {
+      checkResumable(queue, plain, context);
+      clearStep(queue, resolved.request(), context);
+    }
+    return execute(queue, plain, context).toBuilder().addAllNotFound(resolved.notFound()).build();
+  }
+
+  /// A step must not be cleared for a job that the redrive would then leave where it is.
+  private void checkResumable(
+      ServedQueue queue, QueueRedriveRequest request, RequestContext context) {
+    if (!request.getDryRun()) {
+      checkNoneRuns(queue.name(), queue.record().definition().redrive());
+    }
+    QueueRedriveResponse trial = RedriveMessages.sum(partition.readEach(queue, request, context));
+    if (trial.getTotal() == 0) {
+      throw StepReruns.refusal(
+          trial.getKept().getNote().isEmpty()
+              ? "the dead letter is leased, or does not match the other fields"
+              : trial.getKept().getNote());
+    }
+  }
+
+  private void clearStep(
+      ServedQueue deadQueue, QueueRedriveRequest request, RequestContext context) {
+    var find =
+        StorageItemsFindRequest.newBuilder()
+            .setQueueName(deadQueue.name())
+            .setId(request.getIds(0));
+    StorageItem letter = letters.handle(find.build(), context).getItem();
+    // The caller's permission has been checked for these queues only.
+    ServedQueue source =
+        targets(deadQueue.name(), request.getTo(), context.access()).stream()
+            .filter(
+                queue -> !request.getTo().isEmpty() || queue.name().equals(letter.getDeadFrom()))
+            .findAny()
+            .orElseThrow(StepReruns::notKept);
+    PartitionSlot slot =
+        new JobRoutes(service)
+            .partitionOf(source, ItemId.parse(letter.getOrigin()), context, StepReruns.TIMEOUT)
+            .orElseThrow(StepReruns::notKept);
+    // The owner looks for the partition in the queue that `dead_queue` names.
+    QueueRedriveRequest part =
+        request.toBuilder().setDeadQueue(source.name()).setIds(0, letter.getOrigin()).build();
+    var _ = partition.on(source, slot, part, context, StepReruns.TIMEOUT);
   }
 
   /// Waits until the creation times of the items that were just produced have passed. A cutoff in

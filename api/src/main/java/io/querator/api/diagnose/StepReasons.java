@@ -94,7 +94,7 @@ final class StepReasons {
 
   private static String advice(FailedStep step, boolean dead) {
     if (step.isRejected()) {
-      return "The rejection is stored, so a plain resume does not run this step again.";
+      return "The rejection is stored, so a plain resume does not run this step again. If no later step is stored, querator repair with --rerun-step does.";
     }
     if (dead) {
       return "The step has no stored outcome, so it runs again after a redrive.";

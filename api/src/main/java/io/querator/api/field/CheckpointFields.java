@@ -3,6 +3,7 @@ package io.querator.api.field;
 import io.querator.api.Refusals;
 import io.querator.client.Limits;
 import io.querator.client.message.QueueCheckpointRequest;
+import io.querator.client.message.QueueRedriveRequest;
 import io.querator.client.message.QueueSignalRequest;
 import io.querator.client.message.QueueSplitRequest;
 
@@ -29,6 +30,15 @@ public final class CheckpointFields {
     }
     if (usesLoop(request)) {
       checkRound(request);
+    }
+  }
+
+  /// Validates a request that has `rerun_step`.
+  public static void check(QueueRedriveRequest request) {
+    checkName("rerun_step", request.getRerunStep());
+    if (request.getIdsCount() != 1 || (request.hasResume() && !request.getResume())) {
+      throw Refusals.invalid(
+          "rerun_step is invalid; it needs exactly one id in 'ids', and 'resume' cannot be false");
     }
   }
 

@@ -16,6 +16,7 @@ record Repair(
   enum Action {
     RETRY_PARTS,
     RESUME,
+    RERUN_STEP,
     RESTART;
 
     String option() {

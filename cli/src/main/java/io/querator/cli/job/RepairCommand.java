@@ -60,6 +60,12 @@ public final class RepairCommand extends NodeCommand {
   private boolean resume;
 
   @Option(
+      names = "--rerun-step",
+      paramLabel = "STEP",
+      description = "resume a dead job, and run the step that has rejected it again")
+  private @Nullable String rerunStep;
+
+  @Option(
       names = "--restart",
       description = "run a dead job from the start, without its checkpoints and signals")
   private boolean restart;
@@ -82,15 +88,22 @@ public final class RepairCommand extends NodeCommand {
   public Integer call() throws IOException, InterruptedException {
     List<Action> chosen = Stream.of(Action.values()).filter(this::isChosen).toList();
     if (chosen.size() > 1) {
-      throw new UsageException("give only one of --retry-parts, --resume and --restart");
+      throw new UsageException(
+          "give only one of --retry-parts, "
+              + (rerunStep == null ? "--resume" : "--rerun-step")
+              + " and --restart");
+    }
+    if ("".equals(rerunStep)) {
+      throw new UsageException("--rerun-step needs the name of a step");
     }
     ItemLookup lookup = new ItemLookup(client(), queue);
     RepairPlanner planner = RepairPlanner.of(lookup, alias.resolve(id, lookup));
     if (chosen.isEmpty()) {
-      offer(Stream.of(Action.values()).map(planner::plan).toList());
+      offer(
+          Stream.of(Action.RETRY_PARTS, Action.RESUME, Action.RESTART).map(planner::plan).toList());
       return ExitStatus.OK;
     }
-    Repair repair = planner.plan(chosen.getFirst());
+    Repair repair = rerunStep == null ? planner.plan(chosen.getFirst()) : planner.rerun(rerunStep);
     repair.warnings().forEach(output()::note);
     if (!repair.isPossible()) {
       throw new CommandFailure(ExitStatus.FAILED, repair.describe());
@@ -116,7 +129,8 @@ public final class RepairCommand extends NodeCommand {
   private boolean isChosen(Action action) {
     return switch (action) {
       case RETRY_PARTS -> retryParts;
-      case RESUME -> resume;
+      case RESUME -> resume && rerunStep == null;
+      case RERUN_STEP -> rerunStep != null;
       case RESTART -> restart;
     };
   }

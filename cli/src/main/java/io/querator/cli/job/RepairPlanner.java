@@ -58,6 +58,24 @@ record RepairPlanner(QueratorClient client, String queue, QueueItem job) {
     return action == Action.RETRY_PARTS ? retryParts() : redrive(action);
   }
 
+  /// The node decides whether the step may run again, and its refusal is thrown.
+  Repair rerun(String step) {
+    Repair resume = plan(Action.RESUME);
+    if (!resume.isPossible()) {
+      return Repair.impossible(Action.RERUN_STEP, resume.text());
+    }
+    QueueRedriveRequest request =
+        resume.redrives().getFirst().toBuilder().setRerunStep(step).build();
+    var _ = client.redrive(request.toBuilder().setDryRun(true).build());
+    return new Repair(
+        Action.RERUN_STEP,
+        "runs the step '"
+            + step
+            + "' again with all its attempts, and continues the job. Finished steps do not run again",
+        List.of(request),
+        List.of());
+  }
+
   private Repair retryParts() {
     if (!job.getStatus().equals("waiting_for_parts")) {
       return Repair.impossible(
@@ -143,7 +161,7 @@ record RepairPlanner(QueratorClient client, String queue, QueueItem job) {
     }
     if (item.getHasCheckpoints()) {
       text.append(
-          ". Steps with a checkpoint do not run again, and stored rejections and timeouts still apply");
+          ". Steps with a checkpoint do not run again, and stored rejections and timeouts still apply. To run a rejected step again, use --rerun-step");
     }
     return text.toString();
   }

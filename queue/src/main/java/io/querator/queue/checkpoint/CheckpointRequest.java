@@ -3,6 +3,7 @@ package io.querator.queue.checkpoint;
 import io.querator.queue.ItemId;
 import io.querator.storage.state.checkpoint.CheckpointIndex;
 import io.querator.storage.state.checkpoint.CheckpointRecord;
+import java.util.List;
 import java.util.Optional;
 import java.util.OptionalInt;
 
@@ -39,6 +40,25 @@ public sealed interface CheckpointRequest<R> {
     @Override
     public long bytes() {
       return checkpoint.valueBytes();
+    }
+  }
+
+  /// Lets a failed step of a dead job run again. Returns false, and changes nothing, if the job no
+  /// longer has the kept record `id`, or if its checkpoints cannot be read.
+  ///
+  /// @param rejections the checkpoints to delete
+  /// @param attempts the checkpoints to store or replace
+  record ClearStep(
+      ItemId id, String origin, List<CheckpointRecord> rejections, List<CheckpointRecord> attempts)
+      implements CheckpointRequest<Boolean> {
+    public ClearStep {
+      rejections = List.copyOf(rejections);
+      attempts = List.copyOf(attempts);
+    }
+
+    @Override
+    public long bytes() {
+      return attempts.stream().mapToLong(CheckpointRecord::valueBytes).sum();
     }
   }
 

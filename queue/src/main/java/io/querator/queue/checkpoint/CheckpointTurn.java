@@ -47,7 +47,7 @@ public final class CheckpointTurn {
   private final TurnRecords records;
   private final CheckpointWriter writer;
 
-  /// The rows for which the turn's commands have signals, by position.
+  /// The rows for which the turn's commands have signals or clear steps, by position.
   private Map<Long, ItemHead> recipients = Map.of();
 
   /// The chains of those recipients whose phase depends on it.
@@ -101,6 +101,8 @@ public final class CheckpointTurn {
             heads.put(running.position(), running);
           }
         }
+        case JobCommand.Checkpoints<?>(CheckpointRequest.ClearStep step) ->
+            positions.add(step.id().position());
         case JobCommand.Checkpoints<?>(CheckpointRequest.IndexOf job) -> jobs.add(job.origin());
         case LeaseCommand.Split(var id, var request) when isLeased(id) ->
             names.addAll(signals(id, request.until()));
@@ -137,6 +139,7 @@ public final class CheckpointTurn {
       case CheckpointRequest.Write write ->
           isFromEarlierLease(write) ? WriteResult.Refused.OUTDATED_ID : write(write);
       case CheckpointRequest.Signal signal -> signal(signal);
+      case CheckpointRequest.ClearStep step -> clear(step);
       case CheckpointRequest.IndexOf(var origin) -> records.index(origin);
       case CheckpointRequest.IndexOfLeased(var id) ->
           Optional.of(id).filter(this::isLeased).map(records::origin).map(records::index);
@@ -187,6 +190,16 @@ public final class CheckpointTurn {
       signalled.computeIfAbsent(head, _ -> new HashSet<>()).add(signal.checkpoint().name());
     }
     return result;
+  }
+
+  private boolean clear(CheckpointRequest.ClearStep step) {
+    ItemHead head = recipients.get(step.id().position());
+    return head != null
+        && step.id().names(head)
+        && isPresent(head)
+        && JobRules.rerunStep(
+            moves.phases().of(head, chainOf(head)), isResumable(step.origin(), chainOf(head)))
+        && writer.clear(step);
   }
 
   /// Whether a recipient is still at its position.

@@ -7,6 +7,7 @@ import io.querator.storage.state.checkpoint.CheckpointIndex;
 import io.querator.storage.state.checkpoint.CheckpointRecord;
 import io.querator.storage.state.checkpoint.JobUsage;
 import io.querator.storage.state.checkpoint.Round;
+import java.util.List;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
@@ -87,6 +88,41 @@ record CheckpointWriter(ItemMoves moves, TurnRecords records) {
     records.put(index.recordKey(id), stored);
     records.put(index);
     return new WriteResult.Stored(stored, true);
+  }
+
+  /// Ignores the job's limits, because a record is only added in place of a deleted one.
+  ///
+  /// @return false if a page of ids cannot be read. Nothing has changed then
+  boolean clear(CheckpointRequest.ClearStep step) {
+    CheckpointIndex index = records.index(step.origin());
+    int start = index.first() - index.first() % CheckpointIndex.PAGE_IDS;
+    List<String> ids = records.idsFrom(index, start);
+    if (start + ids.size() != index.end()) {
+      return false;
+    }
+    int unchanged = ids.size();
+    for (CheckpointRecord rejection : step.rejections()) {
+      CheckpointRecord stored = records.find(Name.of(step.origin(), rejection));
+      if (stored != null) {
+        String id = index.id(false, stored.name(), stored.round());
+        unchanged = Math.min(unchanged, ids.indexOf(id));
+        ids.remove(id);
+        records.delete(index, id);
+        index = index.discounting(id, stored);
+      }
+    }
+    unchanged -= unchanged % CheckpointIndex.PAGE_IDS;
+    index = records.withIds(index, start + unchanged, ids.subList(unchanged, ids.size()));
+    records.put(index);
+    for (CheckpointRecord attempts : step.attempts()) {
+      // An index without checkpoints is deleted, and so loses its generation.
+      var _ =
+          store(
+              records.index(step.origin()).withGeneration(index.generation()),
+              attempts,
+              records.find(Name.of(step.origin(), attempts)));
+    }
+    return true;
   }
 
   /// Returns a number that is higher than every generation so far.

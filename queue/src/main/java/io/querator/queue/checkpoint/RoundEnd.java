@@ -43,16 +43,6 @@ record RoundEnd(ItemMoves moves, TurnRecords records) {
       rest = rest.discardedBelow(start + steps.size());
       moves.memory().checkpoints.sweep.addHidden(rest, moves);
     }
-    return Optional.of(withIds(rest, pageStart, ids));
-  }
-
-  /// Replaces the ids from `pageStart` on.
-  private CheckpointIndex withIds(CheckpointIndex before, int pageStart, List<String> ids) {
-    before.pageKeys(pageStart, before.end()).forEach(moves.changes()::deleteState);
-    CheckpointIndex index = before.truncated(pageStart);
-    for (String id : ids) {
-      index = index.plus(id, records::putPage);
-    }
-    return index;
+    return Optional.of(records.withIds(rest, pageStart, ids));
   }
 }

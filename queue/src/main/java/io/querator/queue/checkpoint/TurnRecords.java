@@ -140,6 +140,22 @@ final class TurnRecords {
     return index.ids(number, index.end(), found);
   }
 
+  /// Replaces the ids from `pageStart` on.
+  CheckpointIndex withIds(CheckpointIndex before, int pageStart, List<String> ids) {
+    before.pageKeys(pageStart, before.end()).forEach(moves.changes()::deleteState);
+    CheckpointIndex index = before.truncated(pageStart);
+    for (String id : ids) {
+      index = index.plus(id, this::putPage);
+    }
+    return index;
+  }
+
+  /// Deletes a checkpoint. The caller must also remove it from the index.
+  void delete(CheckpointIndex index, String id) {
+    records.put(index.recordKey(id), null);
+    index.keysToDelete(id).forEach(moves.changes()::deleteState);
+  }
+
   void putPage(StateEntry page) {
     pages.put(page.key(), page);
     moves.changes().putState(page);

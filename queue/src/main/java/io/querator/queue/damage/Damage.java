@@ -187,6 +187,7 @@ public final class Damage {
           has(new StateKey(StateKind.OUTBOX_RECEIPT, accept.outbox()));
       case TransferCommand.IsSettled _ -> holdsTransfers();
       case JobCommand.Checkpoints<?>(CheckpointRequest.Signal signal) -> holdsJob(signal.origin());
+      case JobCommand.Checkpoints<?>(CheckpointRequest.ClearStep step) -> holdsJob(step.origin());
       case JobCommand.Checkpoints<?>(CheckpointRequest.IndexOf job) -> holdsJob(job.origin());
       default -> false;
     };

@@ -111,6 +111,26 @@ public final class JobRules {
     };
   }
 
+  /// Whether a redrive with `rerun_step` may clear a step of the job.
+  ///
+  /// @param isResumable see [#signal]
+  public static boolean rerunStep(JobPhase phase, boolean isResumable) {
+    return switch (phase) {
+      case DEAD -> isResumable;
+      // A worker may already have acted on the stored rejection.
+      case WAITING,
+          DELAYED,
+          RETRYING,
+          LEASED,
+          CANCELLING,
+          WAITING_FOR_PARTS,
+          WAITING_FOR_SIGNAL,
+          SLEEPING ->
+          false;
+      case DEAD_LETTERING, REDRIVING, COMPLETED, CANCELLED -> false;
+    };
+  }
+
   public enum Redrive {
     SEND,
     /// The job stays, and the redrive reports it as leased.

@@ -145,6 +145,24 @@ public record CheckpointIndex(
         loops.stream().map(loop -> loop.hasStep(id) ? loop.plus(more, moreInline) : loop).toList());
   }
 
+  /// Removes a deleted checkpoint from the totals.
+  public CheckpointIndex discounting(String id, CheckpointRecord gone) {
+    return new CheckpointIndex(
+        origin,
+        generation,
+        deleted,
+        first,
+        end,
+        bytes - gone.inlineBytes(),
+        largest,
+        recent,
+        usage.plus(gone.kind(), -1, -gone.valueBytes()),
+        loops.stream()
+            .map(loop ->
+                loop.hasStep(id) ? loop.plus(-gone.valueBytes(), -gone.inlineBytes()) : loop)
+            .toList());
+  }
+
   /// Begins a round of the loop with this name.
   public CheckpointIndex withRound(String name, int round) {
     List<OpenLoop> all = new ArrayList<>(loops);
