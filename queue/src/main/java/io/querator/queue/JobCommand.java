@@ -50,13 +50,18 @@ public sealed interface JobCommand<R> extends Command<R> {
   ///
   /// @param ids the current ids of the items, at most [Cancellation#IDS_MAX]
   /// @param scope the queues in which parts may be cancelled
-  record Cancel(List<ItemId> ids, String reason, CancelScope scope)
+  /// @param partsOfDead whether to cancel the parts of dead items too
+  record Cancel(List<ItemId> ids, String reason, CancelScope scope, boolean partsOfDead)
       implements JobCommand<CancelResult> {
     /// A cancel counts as at least so many items, which limits the state records of a turn.
     private static final int ITEMS_MIN = 50;
 
     public Cancel {
       ids = List.copyOf(ids);
+    }
+
+    public Cancel(List<ItemId> ids, String reason, CancelScope scope) {
+      this(ids, reason, scope, false);
     }
 
     @Override

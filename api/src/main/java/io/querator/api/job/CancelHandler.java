@@ -8,6 +8,7 @@ import io.querator.api.Refusals;
 import io.querator.api.ReplyException;
 import io.querator.api.RequestContext;
 import io.querator.api.field.Deadlines;
+import io.querator.api.field.KeepFields;
 import io.querator.api.field.RequestTimeout;
 import io.querator.api.field.Texts;
 import io.querator.api.item.ItemSearches;
@@ -46,6 +47,9 @@ public record CancelHandler(NodeService service)
     ServedQueue queue = new QueueLookup(service).find(request.getQueueName(), context.access());
     Texts.checkSize("reason", request.getReason(), REASON_BYTES_MAX);
     checkIds(request, context.listed());
+    if (request.getCancelParts()) {
+      KeepFields.checkKeeps(queue.name(), queue.settings().keeping());
+    }
     return new Run(service, queue, request, context).execute();
   }
 
@@ -163,6 +167,10 @@ public record CancelHandler(NodeService service)
       Map<ItemId, String> byRow = new HashMap<>();
       Map<PartitionSlot, Set<ItemId>> bySlot = new LinkedHashMap<>();
       for (Job job : jobs) {
+        if (job.stage() == Job.Stage.DEAD && request.getCancelParts()) {
+          bySlot.computeIfAbsent(job.slot(), _ -> new TreeSet<>()).add(job.id());
+          continue;
+        }
         switch (job.stage()) {
           case COMPLETED -> byRow.put(job.id(), "completed");
           case DEAD, DYING -> byRow.put(job.id(), "dead");
@@ -188,6 +196,7 @@ public record CancelHandler(NodeService service)
         switch (answer.result().states().get(i)) {
           case CANCELLED -> byRow.put(answer.rows().get(i), "cancelled");
           case CANCELLING -> byRow.put(answer.rows().get(i), "cancelling");
+          case DEAD -> byRow.put(answer.rows().get(i), "dead");
           case MOVED -> {}
         }
       }
@@ -197,7 +206,8 @@ public record CancelHandler(NodeService service)
     private record Answer(List<ItemId> rows, CancelResult result) {}
 
     private Answer send(PartitionSlot slot, List<ItemId> rows) {
-      JobCommand.Cancel command = new JobCommand.Cancel(rows, request.getReason(), scope);
+      JobCommand.Cancel command =
+          new JobCommand.Cancel(rows, request.getReason(), scope, request.getCancelParts());
       long deadline = new Deadlines(service.clock()).of(context, timeout);
       return new Answer(
           rows, Refusals.value(slot.index(), service.router().onOwner(slot, command, deadline)));

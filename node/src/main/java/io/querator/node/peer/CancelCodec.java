@@ -13,7 +13,10 @@ final class CancelCodec {
   /// The index of a state is its number in a message.
   private static final List<CancelResult.State> STATES =
       List.of(
-          CancelResult.State.MOVED, CancelResult.State.CANCELLED, CancelResult.State.CANCELLING);
+          CancelResult.State.MOVED,
+          CancelResult.State.CANCELLED,
+          CancelResult.State.CANCELLING,
+          CancelResult.State.DEAD);
 
   private CancelCodec() {}
 
@@ -21,6 +24,7 @@ final class CancelCodec {
     List<String> ids = command.ids().stream().map(ItemId::toString).toList();
     return Wire.Cancel.newBuilder()
         .setPartition(partition)
+        .setPartsOfDead(command.partsOfDead())
         .setItems(message(new Cancellation(ids, command.reason(), command.scope())))
         .build();
   }
@@ -59,7 +63,10 @@ final class CancelCodec {
   static JobCommand.Cancel command(Wire.Cancel message) {
     Cancellation items = cancellation(message.getItems());
     return new JobCommand.Cancel(
-        items.ids().stream().map(ItemId::parse).toList(), items.reason(), items.scope());
+        items.ids().stream().map(ItemId::parse).toList(),
+        items.reason(),
+        items.scope(),
+        message.getPartsOfDead());
   }
 
   static JobCommand.CancelParts command(Wire.CancelParts message) {

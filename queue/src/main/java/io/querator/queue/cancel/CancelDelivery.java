@@ -9,6 +9,7 @@ import io.querator.storage.PartitionKey;
 import io.querator.storage.item.ItemChain;
 import io.querator.storage.item.ItemContent;
 import io.querator.storage.item.ItemExtra;
+import io.querator.storage.item.JobRuns;
 import io.querator.storage.item.PartQueues;
 import io.querator.storage.state.KeyEntry;
 import io.querator.storage.state.StateKey;
@@ -159,7 +160,7 @@ public final class CancelDelivery {
             .filter(item ->
                 item.origin().isEmpty()
                     || !ItemId.parse(item.origin()).partition().equals(partition))
-            .flatMap(item -> item.partOf().stream())
+            .flatMap(item -> JobRuns.cancelling(item).stream())
             .distinct()
             .toList();
     if (jobs.isEmpty()) {

@@ -13,6 +13,8 @@ public record CancelResult(List<State> states, List<String> partQueues) {
     CANCELLED,
     /// The item ends as cancelled when its lease ends.
     CANCELLING,
+    /// The item stays dead, and its parts are cancelled.
+    DEAD,
     /// The item has moved or ended, so the caller must look it up again.
     MOVED
   }

@@ -90,13 +90,17 @@ public final class CancelTurn {
         .withExtras(
             rows,
             (row, extra) -> {
-              CancelResult.State state = cancel(row, extra, command.reason());
+              CancelResult.State state = cancel(row, extra, command);
               states.put(ItemId.of(memory.key(), row), state);
               if (state == CancelResult.State.CANCELLING) {
                 leased.add(row.position());
               }
+              switch (state) {
+                case CANCELLED, CANCELLING -> cascade().add(extra, cause);
+                case DEAD -> cascade().addDead(extra, cause);
+                case MOVED -> {}
+              }
               if (state != CancelResult.State.MOVED) {
-                cascade().add(extra, cause);
                 partQueues.addAll(extra.chain().partQueues());
               }
             });
@@ -108,23 +112,24 @@ public final class CancelTurn {
         List.copyOf(partQueues));
   }
 
-  private CancelResult.State cancel(ItemHead row, ItemExtra extra, String reason) {
+  private CancelResult.State cancel(ItemHead row, ItemExtra extra, JobCommand.Cancel command) {
     if (extra.chain().part() != null && extra.chain().part().required()) {
       memory.chains.use(); // In a dead-letter queue, this may be the first item that must report.
     }
     if (!row.isItem() && !row.isKept()) {
       return CancelResult.State.MOVED;
     }
-    return switch (JobRules.cancel(moves.phases().of(row, extra.chain()))) {
+    return switch (JobRules.cancel(moves.phases().of(row, extra.chain()), command.partsOfDead())) {
       case END -> {
         if (!moves.rows().waits(row) || moves.defers(row)) {
           yield CancelResult.State.MOVED;
         }
-        endWaiting(row, reason);
+        endWaiting(row, command.reason());
         yield CancelResult.State.CANCELLED;
       }
       case MARK -> CancelResult.State.CANCELLING;
       case REPEAT -> CancelResult.State.CANCELLED;
+      case PARTS -> CancelResult.State.DEAD;
       case TOO_LATE -> CancelResult.State.MOVED;
     };
   }

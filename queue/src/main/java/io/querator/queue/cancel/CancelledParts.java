@@ -10,6 +10,7 @@ import io.querator.storage.PartitionStore;
 import io.querator.storage.item.ItemChain;
 import io.querator.storage.item.ItemExtra;
 import io.querator.storage.item.ItemHead;
+import io.querator.storage.item.JobRuns;
 import io.querator.storage.state.TransferSource;
 import io.querator.storage.state.cancel.CancelScope;
 import io.querator.storage.state.cancel.Cancellation;
@@ -115,7 +116,7 @@ public record CancelledParts(PartitionStore store, ItemMoves moves, CancelTarget
       ItemExtra item = ItemChain.mayHavePart(stored) ? ItemExtra.decode(stored) : ItemExtra.NONE;
       cancels().tombstones.sweepAgainFor(item);
       if (cancels().tombstones.ofItem(item) == null) {
-        jobs.addAll(item.partOf());
+        jobs.addAll(JobRuns.cancelling(item));
       }
     }
     ofLateParts(cancels().jobs.among(jobs, moves))

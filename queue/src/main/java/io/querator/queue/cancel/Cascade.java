@@ -3,6 +3,7 @@ package io.querator.queue.cancel;
 import io.querator.queue.memory.PartitionMemory;
 import io.querator.queue.turn.ItemMoves;
 import io.querator.storage.item.ItemExtra;
+import io.querator.storage.item.JobRuns;
 import io.querator.storage.item.PartQueues;
 import io.querator.storage.state.cancel.CancelScope;
 import io.querator.storage.state.cancel.Cancellation;
@@ -28,10 +29,19 @@ final class Cascade {
   }
 
   void add(ItemExtra item, Cancellation cause) {
+    add(item, List.of(item.origin()), cause);
+  }
+
+  /// Cancels the parts that a dead job has sent, but not those that it sends after a redrive.
+  void addDead(ItemExtra item, Cancellation cause) {
+    add(item, JobRuns.of(item), cause);
+  }
+
+  private void add(ItemExtra item, List<String> names, Cancellation cause) {
     List<String> queues = item.chain().partQueues();
     if (!queues.isEmpty() && !cause.scope().equals(CancelScope.NONE)) {
       Parents parents = byCause.computeIfAbsent(cause.of(List.of()), _ -> new Parents());
-      parents.origins.add(item.origin());
+      parents.origins.addAll(names);
       parents.queues.addAll(queues);
     }
   }

@@ -3,6 +3,7 @@ package io.querator.queue.cancel;
 import io.querator.queue.memory.CacheShare;
 import io.querator.queue.turn.TurnChanges;
 import io.querator.storage.item.ItemExtra;
+import io.querator.storage.item.JobRuns;
 import io.querator.storage.state.cancel.Tombstone;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -69,7 +70,8 @@ public final class Tombstones {
 
   /// Returns the tombstones of all jobs of which `row` is a part.
   Stream<Tombstone> above(ItemExtra row) {
-    return row.partOf().stream().flatMap(job -> byJob.getOrDefault(job, List.of()).stream());
+    return JobRuns.cancelling(row).stream()
+        .flatMap(job -> byJob.getOrDefault(job, List.of()).stream());
   }
 
   /// Returns a tombstone that cancels an item of this partition, or null.

@@ -14,6 +14,7 @@ import io.querator.storage.item.ItemContent;
 import io.querator.storage.item.ItemExtra;
 import io.querator.storage.item.ItemFlow;
 import io.querator.storage.item.ItemHead;
+import io.querator.storage.item.JobRuns;
 import io.querator.storage.item.Move;
 import io.querator.storage.item.PartQueues;
 import io.querator.storage.item.PartTargets;
@@ -157,6 +158,7 @@ final class DepartureEffects {
     }
     List<FollowUp> parts = request.parts();
     List<String> ancestors = departure.extra().partOf();
+    List<String> laterRuns = JobRuns.forPartsOf(departure.extra());
     if (!ancestors.isEmpty()) {
       moves.cancels().addNestedQueues(parts.stream().map(part -> part.target().queue()).toList());
     }
@@ -170,7 +172,7 @@ final class DepartureEffects {
           parts.get(i),
           origin,
           new ItemChain.Part(
-              memory.key().bits(), position, i, request.requireSuccess(), ancestors));
+              memory.key().bits(), position, i, request.requireSuccess(), ancestors, laterRuns));
     }
     int step = chain.step() + 1;
     // The list starts again if it is incomplete or too long.

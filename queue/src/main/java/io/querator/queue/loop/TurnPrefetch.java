@@ -67,7 +67,7 @@ public record TurnPrefetch(
         case JobCommand.Reschedule(var ids, _) ->
             ids.forEach(id -> addPosition(id, memory, positions));
         case JobCommand.RunNow(var ids, _) -> ids.forEach(id -> addPosition(id, memory, positions));
-        case JobCommand.Cancel(var ids, _, _) -> {
+        case JobCommand.Cancel(var ids, _, _, _) -> {
           for (ItemId id : ids) {
             ItemHead head = id.partition().equals(memory.key()) ? memory.leases.find(id) : null;
             if (head == null) {

@@ -41,6 +41,7 @@ final class ChainJson {
     ItemChain.Handler handler = null;
     ItemChain.FailedJob failedJob = null;
     int undoneRuns = 0;
+    int run = 0;
     for (String name = first(json); name != null; name = next(json)) {
       switch (name) {
         case "parent" -> parent = readParent(json);
@@ -55,6 +56,7 @@ final class ChainJson {
         case "earlier_queues" -> earlierQueues = List.of(json.readValueAs(String[].class));
         case "handler" -> handler = json.readValueAs(ItemChain.Handler.class);
         case "failed_job" -> failedJob = json.readValueAs(ItemChain.FailedJob.class);
+        case "run" -> run = json.getIntValue();
         case "undone_runs" -> undoneRuns = json.getIntValue();
         default -> {}
       }
@@ -72,7 +74,8 @@ final class ChainJson {
         earlierQueues,
         handler,
         failedJob,
-        undoneRuns);
+        undoneRuns,
+        run);
   }
 
   static void write(JsonGenerator json, ItemChain chain) throws IOException {
@@ -90,6 +93,7 @@ final class ChainJson {
     put(json, "handler", chain.handler());
     put(json, "failed_job", chain.failedJob());
     put(json, "undone_runs", chain.undoneRuns());
+    put(json, "run", chain.run());
     json.writeEndObject();
   }
 
@@ -121,17 +125,19 @@ final class ChainJson {
     int number = 0;
     boolean required = false;
     List<String> ancestors = List.of();
+    List<String> laterRuns = List.of();
     for (String name = first(json); name != null; name = next(json)) {
       switch (name) {
         case "partition" -> partition = json.getLongValue();
         case "join" -> join = json.getLongValue();
         case "number" -> number = json.getIntValue();
         case "required" -> required = json.getBooleanValue();
+        case "later_runs" -> laterRuns = List.of(json.readValueAs(String[].class));
         case "ancestors" -> ancestors = List.of(json.readValueAs(String[].class));
         default -> {}
       }
     }
-    return new Part(partition, join, number, required, ancestors);
+    return new Part(partition, join, number, required, ancestors, laterRuns);
   }
 
   private static void writePart(JsonGenerator json, @Nullable Part part) throws IOException {
@@ -142,6 +148,7 @@ final class ChainJson {
       put(json, "number", part.number());
       put(json, "required", part.required());
       put(json, "ancestors", part.ancestors());
+      put(json, "later_runs", part.laterRuns());
       json.writeEndObject();
     }
   }

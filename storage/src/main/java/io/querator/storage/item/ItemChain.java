@@ -26,6 +26,7 @@ import org.jspecify.annotations.Nullable;
 /// @param failedJob null unless this job was added for a failure handler
 /// @param undoneRuns how often the job was redriven after a final failure handler. The SDKs add it
 ///   to the idempotency keys of steps, because that handler may have revoked the earlier keys
+/// @param run how often the job was redriven after it had sent parts. See [JobRuns]
 public record ItemChain(
     @Nullable Parent parent,
     @Nullable Part part,
@@ -39,10 +40,11 @@ public record ItemChain(
     List<String> earlierQueues,
     @Nullable Handler handler,
     @Nullable FailedJob failedJob,
-    int undoneRuns) {
+    int undoneRuns,
+    int run) {
   public static final ItemChain NONE =
       new ItemChain(
-          null, null, null, List.of(), null, null, List.of(), null, false, List.of(), null, null,
+          null, null, null, List.of(), null, null, List.of(), null, false, List.of(), null, null, 0,
           0);
 
   private static final int FAILURES_MAX = 10;
@@ -65,11 +67,19 @@ public record ItemChain(
   /// @param required whether the join keeps waiting for the part while it is a dead letter
   /// @param ancestors the [ItemExtra#partOf] of the parent. Of a long list, the nearest ones and
   ///   the root are kept. Version 0.3.0 did not store them
+  /// @param laterRuns the [JobRuns] of the parent and the ancestors that were not in their first
+  ///   run
   public record Part(
-      long partition, long join, int number, boolean required, List<String> ancestors) {
+      long partition,
+      long join,
+      int number,
+      boolean required,
+      List<String> ancestors,
+      List<String> laterRuns) {
     private static final int ANCESTORS_MAX = 8;
 
     public Part {
+      laterRuns = List.copyOf(laterRuns);
       ancestors =
           ancestors.size() <= ANCESTORS_MAX
               ? List.copyOf(ancestors)
@@ -80,7 +90,7 @@ public record ItemChain(
 
     /// Creates a part of an item that is not a part itself.
     public Part(long partition, long join, int number, boolean required) {
-      this(partition, join, number, required, List.of());
+      this(partition, join, number, required, List.of(), List.of());
     }
   }
 
@@ -221,7 +231,7 @@ public record ItemChain(
   /// Returns the chain of a row that is sent to another partition.
   public static ItemChain sent(@Nullable Parent parent, @Nullable Part part, Send send) {
     return new ItemChain(
-        parent, part, null, List.of(), null, send, List.of(), null, false, List.of(), null, null,
+        parent, part, null, List.of(), null, send, List.of(), null, false, List.of(), null, null, 0,
         0);
   }
 
@@ -229,13 +239,13 @@ public record ItemChain(
   public static ItemChain handling(Parent parent, FailedJob failed) {
     return new ItemChain(
         parent, null, null, List.of(), null, null, List.of(), null, false, List.of(), null, failed,
-        0);
+        0, 0);
   }
 
   /// Returns the chain of a sent item in its target queue.
   public ItemChain arrived() {
     return new ItemChain(
-        parent, part, null, List.of(), null, null, List.of(), null, false, List.of(), null, null,
+        parent, part, null, List.of(), null, null, List.of(), null, false, List.of(), null, null, 0,
         0);
   }
 
@@ -256,7 +266,8 @@ public record ItemChain(
         partQueues(),
         null,
         failedJob,
-        isUndone() ? undoneRuns + 1 : undoneRuns);
+        isUndone() ? undoneRuns + 1 : undoneRuns,
+        run);
   }
 
   /// Returns the chain of a redriven item that continues at the step at which it died.
@@ -293,7 +304,8 @@ public record ItemChain(
         earlierQueues,
         given,
         failedJob,
-        undoneRuns);
+        undoneRuns,
+        run);
   }
 
   public ItemChain with(Split given) {
@@ -310,7 +322,8 @@ public record ItemChain(
         earlierQueues,
         handler,
         failedJob,
-        undoneRuns);
+        undoneRuns,
+        run);
   }
 
   public ItemChain with(Ending given) {
@@ -327,7 +340,8 @@ public record ItemChain(
         earlierQueues,
         handler,
         failedJob,
-        undoneRuns);
+        undoneRuns,
+        run);
   }
 
   public ItemChain with(Wait given) {
@@ -344,7 +358,8 @@ public record ItemChain(
         earlierQueues,
         handler,
         failedJob,
-        undoneRuns);
+        undoneRuns,
+        run);
   }
 
   /// Returns a copy in which [#hadCheckpoints] is true.
@@ -362,7 +377,8 @@ public record ItemChain(
         earlierQueues,
         handler,
         failedJob,
-        undoneRuns);
+        undoneRuns,
+        run);
   }
 
   public ItemChain plus(Failure failure) {
@@ -380,7 +396,8 @@ public record ItemChain(
         earlierQueues,
         handler,
         failedJob,
-        undoneRuns);
+        undoneRuns,
+        run);
   }
 
   public ItemChain plus(Event event) {
@@ -398,7 +415,8 @@ public record ItemChain(
         earlierQueues,
         handler,
         failedJob,
-        undoneRuns);
+        undoneRuns,
+        run);
   }
 
   private static <T> List<T> append(List<T> list, T last, int max) {
@@ -433,7 +451,27 @@ public record ItemChain(
         partQueues(),
         handler,
         failedJob,
-        undoneRuns);
+        undoneRuns,
+        run);
+  }
+
+  /// Returns a copy whose future parts are not affected by a cancellation of its earlier parts.
+  public ItemChain inNextRun() {
+    return new ItemChain(
+        parent,
+        part,
+        split,
+        failures,
+        ending,
+        send,
+        events,
+        lastWait,
+        hadCheckpoints,
+        earlierQueues,
+        handler,
+        failedJob,
+        undoneRuns,
+        partQueues().isEmpty() ? run : run + 1);
   }
 
   /// Returns how often the item has split.

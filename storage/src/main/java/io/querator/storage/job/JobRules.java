@@ -78,16 +78,20 @@ public final class JobRules {
     MARK,
     /// The job stays cancelled, and its parts get the cancellation again.
     REPEAT,
+    /// The job stays dead, and its parts are cancelled.
+    PARTS,
     TOO_LATE
   }
 
-  public static Cancel cancel(JobPhase phase) {
+  /// @param partsOfDead the request's `cancel_parts`
+  public static Cancel cancel(JobPhase phase, boolean partsOfDead) {
     return switch (phase) {
       case WAITING, DELAYED, RETRYING, WAITING_FOR_PARTS, WAITING_FOR_SIGNAL, SLEEPING ->
           Cancel.END;
       case LEASED, CANCELLING -> Cancel.MARK;
       case CANCELLED -> Cancel.REPEAT;
-      case DEAD_LETTERING, REDRIVING, COMPLETED, DEAD -> Cancel.TOO_LATE;
+      case DEAD -> partsOfDead ? Cancel.PARTS : Cancel.TOO_LATE;
+      case DEAD_LETTERING, REDRIVING, COMPLETED -> Cancel.TOO_LATE;
     };
   }
 

@@ -102,7 +102,9 @@ final class ExtraJsonTest {
         flag() ? null : new ItemChain.Dedup(text(), number(), flag(), number(), text(), flag());
     return new ItemChain(
         flag() ? null : new ItemChain.Parent(text(), text()),
-        flag() ? null : new ItemChain.Part(number(), number(), count(), flag(), some(text())),
+        flag()
+            ? null
+            : new ItemChain.Part(number(), number(), count(), flag(), some(text()), some(text())),
         flag()
             ? null
             : new ItemChain.Split(
@@ -125,6 +127,7 @@ final class ExtraJsonTest {
         some(text()),
         flag() ? null : new ItemChain.Handler(text(), text(), flag()),
         flag() ? null : new ItemChain.FailedJob(text(), text(), text(), flag(), count()),
+        count(),
         count());
   }
 

@@ -43,7 +43,7 @@ final class PartQueuesTest {
   void keepsTheRootOfADeepWorkflow() {
     List<String> ancestors = IntStream.range(0, 20).mapToObj(i -> "job-" + i).toList();
 
-    assertThat(new ItemChain.Part(1, 1, 0, false, ancestors).ancestors())
+    assertThat(new ItemChain.Part(1, 1, 0, false, ancestors, List.of()).ancestors())
         .hasSize(9)
         .startsWith("job-0")
         .endsWith("job-19");

@@ -6,7 +6,8 @@ import java.util.List;
 
 /// Says that some jobs are cancelled, why, and with which rights.
 ///
-/// @param ids the origins of the jobs, at most [#IDS_MAX]
+/// @param ids the origins of the jobs or the [runs][io.querator.storage.item.JobRuns] of dead jobs,
+///   at most [#IDS_MAX]
 /// @param reason the caller's text, or empty
 public record Cancellation(List<String> ids, String reason, CancelScope scope) {
   public static final int IDS_MAX = 1_000;

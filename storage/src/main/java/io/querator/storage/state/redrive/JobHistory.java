@@ -22,7 +22,7 @@ public record JobHistory(ItemChain chain) {
 
   public ItemChain redriven(long now, boolean resumed) {
     String kind = resumed ? Event.RESUMED : Event.REDRIVEN;
-    return chain.plus(new Event(kind, next(now), chain.step(), "", 0, 0));
+    return chain.inNextRun().plus(new Event(kind, next(now), chain.step(), "", 0, 0));
   }
 
   /// Returns the time for the job's next event or failed attempt.
