@@ -133,6 +133,13 @@ public final class Refusals {
     return refusal.text().startsWith(SEARCH_TOO_LONG);
   }
 
+  /// Returns the error for a call with `after_outbox` whose job may still be in an outbox.
+  public static ReplyException outboxBehind(String problem) {
+    return retry(
+        RefusalCode.UNAVAILABLE,
+        "the job may still be in an outbox; " + problem + ", see `querator doctor`");
+  }
+
   public static ReplyException overloaded() {
     return retry(RefusalCode.OVERLOADED, "queue is overloaded; try again later");
   }

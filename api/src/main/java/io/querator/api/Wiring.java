@@ -9,6 +9,8 @@ import io.querator.api.diagnose.DiagnoseCalls;
 import io.querator.api.field.Deadlines;
 import io.querator.api.item.ItemCalls;
 import io.querator.api.job.CancelHandler;
+import io.querator.api.outbox.AfterOutbox;
+import io.querator.api.outbox.LocalOutboxes;
 import io.querator.api.outbox.OutboxReports;
 import io.querator.api.plan.PlanHandler;
 import io.querator.api.push.LocalPush;
@@ -20,11 +22,9 @@ import io.querator.api.route.Routes;
 import io.querator.api.schedule.ScheduleHandlers;
 import io.querator.api.work.WorkCalls;
 import io.querator.client.Call;
-import io.querator.client.message.Outbox;
 import io.querator.queue.budget.MemoryPool;
 import io.querator.service.NodeService;
 import java.util.List;
-import java.util.function.Supplier;
 
 /// Creates the handlers of all calls, and passes each group of handlers what it uses.
 public final class Wiring {
@@ -36,7 +36,7 @@ public final class Wiring {
       Forwarding forwarding,
       AccessData access,
       Quotas quotas,
-      Supplier<List<Outbox>> outboxes,
+      LocalOutboxes outboxes,
       LocalPush push,
       List<MemoryPool> pools,
       CallFilter filter) {
@@ -47,14 +47,15 @@ public final class Wiring {
     Deadlines deadlines = new Deadlines(service.clock());
     ScheduleHandlers schedules =
         new ScheduleHandlers(queues, deadlines, routes, quotas, service.admission());
-    OutboxReports reports = new OutboxReports(service.member().node(), routes, outboxes);
+    OutboxReports reports = new OutboxReports(service.member().node(), routes, outboxes::statuses);
+    AfterOutbox afterOutbox = new AfterOutbox(outboxes);
 
     WorkCalls.register(calls, service, routes, access, quotas);
     QueueCalls.register(calls, plans, service, routes, access, quotas);
-    ItemCalls.register(calls, service, routes, quotas);
+    ItemCalls.register(calls, service, routes, quotas, afterOutbox);
     RecentGiveBacks giveBacks = new RecentGiveBacks(service.calendar());
-    CheckpointCalls.register(calls, service, routes, giveBacks);
-    calls.on(Call.QUEUE_CANCEL, new CancelHandler(service));
+    CheckpointCalls.register(calls, service, routes, giveBacks, afterOutbox);
+    calls.on(Call.QUEUE_CANCEL, new CancelHandler(service, afterOutbox));
     DeadLetterCalls.register(calls, service, routes);
     DiagnoseCalls.register(calls, service, routes, schedules, reports, push, pools, giveBacks);
     AdminCalls.register(calls, service, access);

@@ -292,7 +292,7 @@ public final class Node implements AutoCloseable {
             connection.forwarding(),
             core.access(),
             core.quotas(),
-            outboxes::statuses,
+            outboxes,
             pushing.local(),
             pools,
             tracing.calls());

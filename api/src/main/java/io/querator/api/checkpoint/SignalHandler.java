@@ -12,6 +12,7 @@ import io.querator.api.field.RequestTimeout;
 import io.querator.api.item.ItemSearches;
 import io.querator.api.job.CheckpointUse;
 import io.querator.api.job.JobRoutes;
+import io.querator.api.outbox.AfterOutbox;
 import io.querator.api.route.PartitionCall;
 import io.querator.api.route.PartitionHandler;
 import io.querator.api.route.Routes;
@@ -40,9 +41,11 @@ final class SignalHandler implements CallHandler<QueueSignalRequest, Checkpoint>
   private final NodeService service;
   private final QueueLookup queues;
   private final Deadlines deadlines;
+  private final AfterOutbox afterOutbox;
   private final PartitionCall<QueueSignalRequest, Checkpoint> partition;
 
-  SignalHandler(NodeService service, Routes routes) {
+  SignalHandler(NodeService service, Routes routes, AfterOutbox afterOutbox) {
+    this.afterOutbox = afterOutbox;
     this.service = service;
     queues = new QueueLookup(service);
     deadlines = new Deadlines(service.clock());
@@ -60,6 +63,9 @@ final class SignalHandler implements CallHandler<QueueSignalRequest, Checkpoint>
     ServedQueue queue = queues.find(request.getQueueName(), context.access());
     Duration timeout = RequestTimeout.ofWorker(request.getRequestTimeout());
     CheckpointFields.check(request);
+    if (request.getAfterOutbox()) {
+      afterOutbox.await(queue, request.getAlias(), context, timeout);
+    }
     JobRoutes jobs = new JobRoutes(service);
     if (request.getAlias().isEmpty()) {
       ItemId id = ItemSearches.id(request.getId());

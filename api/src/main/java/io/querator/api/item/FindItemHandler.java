@@ -8,6 +8,7 @@ import io.querator.api.field.Deadlines;
 import io.querator.api.field.RequestTimeout;
 import io.querator.api.job.JobMessages;
 import io.querator.api.job.JobRoutes;
+import io.querator.api.outbox.AfterOutbox;
 import io.querator.api.route.PartitionCall;
 import io.querator.api.route.Routes;
 import io.querator.client.Call;
@@ -42,6 +43,17 @@ public final class FindItemHandler implements CallHandler<StorageItemsFindReques
   /// The part that searches one partition. Its answer has no item if the partition has none.
   CallHandler<StorageItemsFindRequest, QueueItem> part() {
     return partition;
+  }
+
+  /// Like [#handle], and also applies `after_outbox`.
+  CallHandler<StorageItemsFindRequest, QueueItem> with(AfterOutbox afterOutbox) {
+    return (request, context) -> {
+      if (request.getAfterOutbox()) {
+        ServedQueue queue = queues.find(request.getQueueName(), context.access());
+        afterOutbox.await(queue, request.getAlias(), context, timeout(request));
+      }
+      return handle(request, context);
+    };
   }
 
   @Override

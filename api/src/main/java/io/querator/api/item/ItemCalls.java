@@ -5,6 +5,7 @@ import io.querator.api.ListHandler;
 import io.querator.api.QueueLookup;
 import io.querator.api.field.Deadlines;
 import io.querator.api.field.NameFilters;
+import io.querator.api.outbox.AfterOutbox;
 import io.querator.api.part.PartsHandler;
 import io.querator.api.quota.Quotas;
 import io.querator.api.route.Address;
@@ -32,14 +33,18 @@ public final class ItemCalls {
   private ItemCalls() {}
 
   public static void register(
-      CallHandlers.Builder calls, NodeService service, Routes routes, Quotas quotas) {
+      CallHandlers.Builder calls,
+      NodeService service,
+      Routes routes,
+      Quotas quotas,
+      AfterOutbox afterOutbox) {
     QueueLookup queues = new QueueLookup(service);
     Deadlines deadlines = new Deadlines(service.clock());
     DeleteItemsHandler delete = new DeleteItemsHandler(queues, deadlines, routes);
     RunItemsHandler run = new RunItemsHandler(queues, deadlines, routes);
     FindItemHandler find = new FindItemHandler(queues, deadlines, routes);
     SearchItemsHandler search = new SearchItemsHandler(queues, deadlines, routes, service.stats());
-    WaitHandler wait = new WaitHandler(queues, deadlines, routes, quotas);
+    WaitHandler wait = new WaitHandler(queues, deadlines, routes, quotas, afterOutbox);
     PartsHandler parts = new PartsHandler(queues, deadlines, routes);
     ItemReader items = service.items();
     var ready = new ListItemsHandler(items, ItemReader.Kind.READY, queues, deadlines);
@@ -56,7 +61,7 @@ public final class ItemCalls {
                 new ImportItemsHandler(queues, deadlines, service.admission())))
         .on(Call.STORAGE_ITEMS_DELETE, delete, delete.part())
         .on(Call.STORAGE_ITEMS_RUN, run, run.part())
-        .on(Call.STORAGE_ITEMS_FIND, find, find.part())
+        .on(Call.STORAGE_ITEMS_FIND, find.with(afterOutbox), find.part())
         .on(Call.QUEUE_WAIT, wait, wait.part())
         .on(Call.QUEUE_PARTS, parts, parts.part())
         .on(Call.STORAGE_ITEMS_SEARCH, search, search.part());

@@ -13,6 +13,7 @@ import io.querator.api.field.Durations;
 import io.querator.api.field.KeepFields;
 import io.querator.api.job.JobMessages;
 import io.querator.api.job.JobRoutes;
+import io.querator.api.outbox.AfterOutbox;
 import io.querator.api.quota.NamespaceQuota;
 import io.querator.api.quota.QuotaKind;
 import io.querator.api.quota.Quotas;
@@ -83,13 +84,20 @@ final class WaitHandler implements CallHandler<QueueWaitRequest, QueueItem> {
 
   private final QueueLookup queues;
   private final Deadlines deadlines;
+  private final AfterOutbox afterOutbox;
   private final Quotas quotas;
   private final JobRoutes jobs;
 
   private final PartitionCall<QueueWaitRequest, QueueItem> partition;
   private final Semaphore places = new Semaphore(WAITING_MAX);
 
-  WaitHandler(QueueLookup queues, Deadlines deadlines, Routes routes, Quotas quotas) {
+  WaitHandler(
+      QueueLookup queues,
+      Deadlines deadlines,
+      Routes routes,
+      Quotas quotas,
+      AfterOutbox afterOutbox) {
+    this.afterOutbox = afterOutbox;
     this.queues = queues;
     this.deadlines = deadlines;
     this.quotas = quotas;
@@ -138,6 +146,13 @@ final class WaitHandler implements CallHandler<QueueWaitRequest, QueueItem> {
   private QueueItem await(
       ServedQueue queue, QueueWaitRequest request, Duration timeout, RequestContext context) {
     context.releaseBody();
+    if (request.getAfterOutbox()) {
+      afterOutbox.await(
+          queue,
+          request.getAlias(),
+          context,
+          timeout.compareTo(READ_TIMEOUT) < 0 ? READ_TIMEOUT : timeout);
+    }
     AtomicBoolean left = watchClient(timeout, context);
     while (true) {
       try {

@@ -12,6 +12,7 @@ import io.querator.api.field.KeepFields;
 import io.querator.api.field.RequestTimeout;
 import io.querator.api.field.Texts;
 import io.querator.api.item.ItemSearches;
+import io.querator.api.outbox.AfterOutbox;
 import io.querator.client.message.QueueCancelRequest;
 import io.querator.client.message.QueueCancelResponse;
 import io.querator.queue.ItemId;
@@ -37,7 +38,7 @@ import java.util.TreeSet;
 
 /// Handles `queue.cancel`. It locates the jobs and sends their current ids to their partitions. A
 /// job that has moved in between is located again.
-public record CancelHandler(NodeService service)
+public record CancelHandler(NodeService service, AfterOutbox afterOutbox)
     implements CallHandler<QueueCancelRequest, QueueCancelResponse> {
   public static final int REASON_BYTES_MAX = 1_024;
   private static final String GONE = "gone";
@@ -49,6 +50,10 @@ public record CancelHandler(NodeService service)
     checkIds(request, context.listed());
     if (request.getCancelParts()) {
       KeepFields.checkKeeps(queue.name(), queue.settings().keeping());
+    }
+    if (request.getAfterOutbox()) {
+      afterOutbox.await(
+          queue, request.getAlias(), context, RequestTimeout.ofWorker(request.getRequestTimeout()));
     }
     return new Run(service, queue, request, context).execute();
   }

@@ -43,6 +43,11 @@ public record OutboxRules(
     check(namespaces, namespace, ".namespace");
   }
 
+  boolean mayFeed(String namespace, String queue) {
+    return namespaces.stream().anyMatch(pattern -> pattern.matches(namespace))
+        && queues.stream().anyMatch(pattern -> pattern.matches(queue));
+  }
+
   private void check(List<NamePattern> allowed, String text, String key) {
     if (allowed.stream().noneMatch(pattern -> pattern.matches(text))) {
       throw Refusals.invalid("queue is not allowed; see " + setting + key);

@@ -2,6 +2,8 @@ package io.querator.connectors.outbox;
 
 import static java.util.Objects.requireNonNull;
 
+import io.querator.api.Refusals;
+import io.querator.api.outbox.LocalOutboxes;
 import io.querator.api.outbox.OutboxCalls;
 import io.querator.client.message.Outbox;
 import io.querator.queue.budget.MemoryPool;
@@ -9,6 +11,7 @@ import io.querator.storage.outbox.OutboxTable;
 import io.querator.storage.state.BatchId;
 import java.nio.charset.StandardCharsets;
 import java.security.SecureRandom;
+import java.time.Duration;
 import java.time.InstantSource;
 import java.util.Collection;
 import java.util.Comparator;
@@ -25,17 +28,19 @@ import java.util.stream.Collectors;
 /// All nodes have the same outboxes, and each outbox is drained by the live node with the highest
 /// rendezvous score for its name. Two nodes may both believe that they are that node, which is
 /// harmless: the choice only avoids wasted work.
-public final class Outboxes implements AutoCloseable {
+public final class Outboxes implements LocalOutboxes, AutoCloseable {
   private static final String TOO_OLD = "outboxes cannot be used; a node of the cluster is too old";
 
   private final OutboxCalls calls;
   private final Map<String, OutboxSource> sources = new TreeMap<>();
   private final Map<String, DrainThread> threads = new HashMap<>();
+  private final List<PendingRows> pending;
 
   /// Create this before the node's service starts, because draining partitions depend on it.
   public Outboxes(
       List<OutboxSource> configured, OutboxCalls calls, MemoryPool pool, InstantSource clock) {
     this.calls = calls;
+    pending = configured.stream().map(PendingRows::new).toList();
     SecureRandom random = new SecureRandom();
     for (OutboxSource source : configured) {
       Drainer.Context context =
@@ -85,7 +90,20 @@ public final class Outboxes implements AutoCloseable {
     }
   }
 
-  /// Returns all outboxes, sorted by name. Only those that this node drains have counts.
+  @Override
+  public void awaitRows(String namespace, String queue, Duration timeout) {
+    long begun = System.nanoTime();
+    for (PendingRows rows : pending) {
+      if (rows.source.rules().mayFeed(namespace, queue)) {
+        if (calls.isOnHold()) {
+          throw Refusals.outboxBehind("the outbox is " + OutboxTable.ON_HOLD);
+        }
+        rows.await(queue, timeout.minusNanos(System.nanoTime() - begun));
+      }
+    }
+  }
+
+  @Override
   public List<Outbox> statuses() {
     return sources.values().stream().map(this::status).toList();
   }
@@ -124,6 +142,7 @@ public final class Outboxes implements AutoCloseable {
   /// Lets the current rounds end, so that they usually leave no open parts.
   @Override
   public void close() {
+    pending.forEach(PendingRows::close);
     threads.values().forEach(DrainThread::requestStop);
     try {
       for (DrainThread thread : threads.values()) {

@@ -9,6 +9,7 @@ import io.querator.api.CallObserver;
 import io.querator.api.FeatureGate;
 import io.querator.api.ReplyException;
 import io.querator.api.Wiring;
+import io.querator.api.outbox.LocalOutboxes;
 import io.querator.api.push.LocalPush;
 import io.querator.api.quota.Quotas;
 import io.querator.api.route.Forwarding;
@@ -32,7 +33,7 @@ record FailingOwners(Function<NodeId, ReplyException> errors) implements Forward
             new FailingOwners(errors),
             access,
             quotas,
-            List::of,
+            LocalOutboxes.NONE,
             LocalPush.OFF,
             List.of(),
             CallFilter.NONE),

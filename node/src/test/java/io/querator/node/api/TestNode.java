@@ -12,6 +12,7 @@ import io.querator.api.CallHandlers;
 import io.querator.api.CallObserver;
 import io.querator.api.FeatureGate;
 import io.querator.api.Wiring;
+import io.querator.api.outbox.LocalOutboxes;
 import io.querator.api.push.LocalPush;
 import io.querator.api.quota.Quotas;
 import io.querator.client.Limits;
@@ -187,7 +188,7 @@ final class TestNode implements AutoCloseable {
             new HttpForwarding(NOBODY, server.memory().pool(), HttpForwarding.ForwardObserver.NONE),
             access,
             quotas,
-            List::of,
+            LocalOutboxes.NONE,
             LocalPush.OFF,
             List.of(server.memory().pool(), service.pools().deliveries()),
             filter);

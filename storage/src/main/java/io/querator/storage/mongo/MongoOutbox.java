@@ -1,5 +1,7 @@
 package io.querator.storage.mongo;
 
+import static java.util.Objects.requireNonNull;
+
 import com.mongodb.ClientSessionOptions;
 import com.mongodb.MongoException;
 import com.mongodb.ReadConcern;
@@ -9,6 +11,7 @@ import com.mongodb.client.MongoCollection;
 import com.mongodb.client.MongoDatabase;
 import com.mongodb.client.model.Aggregates;
 import com.mongodb.client.model.Filters;
+import com.mongodb.client.model.Projections;
 import com.mongodb.client.model.Sorts;
 import com.mongodb.client.model.UpdateOptions;
 import com.mongodb.client.model.Updates;
@@ -23,6 +26,7 @@ import io.querator.storage.outbox.OutboxTable;
 import io.querator.storage.outbox.PagePlan;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.function.Supplier;
@@ -198,6 +202,21 @@ public final class MongoOutbox implements OutboxTable {
                   Updates.set("parts", step.next().encodeParts()));
           return states.updateOne(session, unchanged, next).getMatchedCount() == 1;
         });
+  }
+
+  /// A majority read would miss a document that the application has just written with `w: 1`.
+  @Override
+  public Set<String> waitingIds(String queue, int limit) {
+    return indexed(
+        "read",
+        () ->
+            rows.withReadConcern(ReadConcern.LOCAL)
+                .find(session, Filters.and(IS_WAITING, Filters.eq("queue", queue)))
+                .projection(Projections.include("_id"))
+                .hint(INDEX)
+                .limit(limit)
+                .map(row -> OutboxDocuments.idText(requireNonNull(row.get("_id"))))
+                .into(new HashSet<>()));
   }
 
   @Override

@@ -83,7 +83,7 @@ final class OutboxDocuments {
         projected.getNumber("bytes").longValue());
   }
 
-  private static String idText(BsonValue key) {
+  static String idText(BsonValue key) {
     return key.isObjectId()
         ? key.asObjectId().getValue().toHexString()
         : new BsonDocument("_id", key).toJson(EXACT_JSON);

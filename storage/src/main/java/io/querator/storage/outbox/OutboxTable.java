@@ -97,6 +97,10 @@ public interface OutboxTable extends AutoCloseable {
   /// the order of their latest rows.
   List<Count> count();
 
+  /// Returns the ids of up to `limit` waiting rows of a queue. If it returns fewer, they include
+  /// every waiting row that was committed before this call.
+  Set<String> waitingIds(String queue, int limit);
+
   /// Describes a setting of the database that breaks the outbox's guarantees, although no statement
   /// fails because of it.
   default Optional<String> setupProblem() {

@@ -100,6 +100,17 @@ public final class SqlOutbox implements OutboxTable {
   }
 
   @Override
+  public Set<String> waitingIds(String queue, int limit) {
+    String sql =
+        "SELECT id FROM %s WHERE %s AND %s = ? LIMIT %s"
+            .formatted(table, OutboxDialect.IS_WAITING, dialect.queue(), limit);
+    return run(
+        "read",
+        name,
+        () -> Set.copyOf(reads.list(connection, sql, row -> Long.toString(row.getLong(1)), queue)));
+  }
+
+  @Override
   public Optional<String> setupProblem() {
     return run("check", name, () -> dialect.setupProblem(connection));
   }

@@ -93,6 +93,15 @@ class MemoryOutbox implements OutboxTable {
   }
 
   @Override
+  public synchronized Set<String> waitingIds(String queue, int limit) {
+    return rows.values().stream()
+        .filter(row -> !errors.containsKey(row.id()) && row.queue().equals(queue))
+        .limit(limit)
+        .map(OutboxRow::id)
+        .collect(Collectors.toSet());
+  }
+
+  @Override
   public String refusedQuery() {
     return "";
   }

@@ -181,6 +181,11 @@ final class OutboxHistory {
 
   private final class Connection implements OutboxTable {
     @Override
+    public Set<String> waitingIds(String queue, int limit) {
+      return table.waitingIds(queue, limit);
+    }
+
+    @Override
     public OutboxState state() {
       return withFaults(table::state);
     }

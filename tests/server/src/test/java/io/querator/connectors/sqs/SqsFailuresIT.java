@@ -26,6 +26,7 @@ import io.querator.api.RequestBody;
 import io.querator.api.RequestContext;
 import io.querator.api.Wiring;
 import io.querator.api.codec.Encoded;
+import io.querator.api.outbox.LocalOutboxes;
 import io.querator.api.push.LocalPush;
 import io.querator.api.queue.QueueDirectory;
 import io.querator.api.quota.Quotas;
@@ -75,7 +76,7 @@ class SqsFailuresIT {
             new NoOtherNodes(),
             access,
             quotas,
-            List::of,
+            LocalOutboxes.NONE,
             LocalPush.OFF,
             List.of(),
             new Faulty());
