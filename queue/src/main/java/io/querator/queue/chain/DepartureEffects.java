@@ -211,7 +211,7 @@ final class DepartureEffects {
 
   private void end(Departure departure, String origin, ItemChain chain, ItemChain.Ending ending) {
     ItemExtra extra = departure.extra();
-    String error = departure.error.isEmpty() ? extra.error() : departure.error;
+    String error = departure.error.isEmpty() ? lastError(extra, chain, ending) : departure.error;
     if (chain.parent() != null && chain.part() != null && reports(departure, chain.part())) {
       report(extra, chain, origin, ending, error);
     }
@@ -228,6 +228,18 @@ final class DepartureEffects {
     } else if (!chain.equals(extra.chain())) {
       amend(move, move.dueAt(), chain);
     }
+  }
+
+  /// An expired lease leaves the error of an earlier attempt in the row, which is not why the job
+  /// has died. The dead letter still has that error, because redrives select by it.
+  private static String lastError(ItemExtra job, ItemChain chain, ItemChain.Ending ending) {
+    boolean isOutdated =
+        !ending.isCompleted()
+            && !job.error().isEmpty()
+            && job.death().equals(ItemExtra.Death.NONE)
+            && !chain.failures().isEmpty()
+            && chain.failures().getLast().error().equals(ItemChain.Failure.LEASE_EXPIRED);
+    return isOutdated ? ItemChain.Failure.LEASE_EXPIRED : job.error();
   }
 
   private void endUnread() {
@@ -272,7 +284,9 @@ final class DepartureEffects {
         departure.extra().origin().isEmpty()
             ? ChainRows.kept(departure.head.position())
             : keptAt(job.origin());
-    amend(move, dueAt, chain.with(job.ending()));
+    ItemExtra noted = requireNonNull(move.noted()).with(chain.with(job.ending()));
+    boolean hasNewError = !job.error().equals(departure.extra().error());
+    moves.changes().amend(move.with(dueAt, hasNewError ? noted.withError(job.error()) : noted));
     kept(move.to(), job.origin(), chain);
     memory.chains.tenants.add(
         move.to(),

@@ -6,6 +6,7 @@ import io.querator.queue.chain.Completion;
 import io.querator.queue.chain.SplitRequest;
 import io.querator.queue.memory.Lease;
 import io.querator.queue.memory.PartitionMemory;
+import io.querator.storage.item.ItemChain;
 import io.querator.storage.item.ItemHead;
 import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
@@ -22,9 +23,6 @@ final class Attempts {
 
   /// An item that a pusher defers wakes at least this long before it expires.
   private static final long WAKE_MARGIN_MICROS = 1_000_000;
-
-  /// The error in the history of an attempt whose lease has expired.
-  private static final String LEASE_EXPIRED = "the lease ran out";
 
   private final ItemMoves moves;
   private final PartitionMemory memory;
@@ -124,7 +122,7 @@ final class Attempts {
   private Fate expire(ItemHead head) {
     endLease(head);
     moves.totals().leasesExpired++;
-    moves.chain().failed(head, LEASE_EXPIRED);
+    moves.chain().failed(head, ItemChain.Failure.LEASE_EXPIRED);
     if (moves.settings().isExhausted(head.attempts())) {
       return die(head, DropReason.ATTEMPTS_EXHAUSTED, "");
     }

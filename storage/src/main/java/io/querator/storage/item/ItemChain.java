@@ -167,7 +167,10 @@ public record ItemChain(
     }
   }
 
-  public record Failure(int attempt, long at, String error) {}
+  public record Failure(int attempt, long at, String error) {
+    /// The error of an attempt whose lease has expired.
+    public static final String LEASE_EXPIRED = "the lease ran out";
+  }
 
   /// How an item has ended.
   ///

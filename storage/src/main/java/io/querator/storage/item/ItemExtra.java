@@ -245,6 +245,22 @@ public record ItemExtra(
         given);
   }
 
+  public ItemExtra withError(String given) {
+    return new ItemExtra(
+        headers,
+        origin,
+        given,
+        death,
+        redrivenTo,
+        releases,
+        flow,
+        isolatedAttempt,
+        attributes,
+        firstTimes,
+        chain,
+        alias);
+  }
+
   /// Returns a copy with another [#isolatedAttempt].
   public ItemExtra isolating(int attempt) {
     return new ItemExtra(
