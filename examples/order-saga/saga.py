@@ -29,6 +29,7 @@ def order(article: str, price: int, address: str) -> str:
 @order.on_failure(final=True)
 def undo(failed: Failed) -> None:
     """Runs after a rejection, a cancel, an expiry, or a crash in the last attempt."""
+    failed.cancel_parts()  # The parts of a gather could otherwise run after the undo.
     article = failed.arguments["article"]
     # A step that was interrupted may have had its effect without being stored, so all of them are revoked.
     for step, text in ("ship", "recalled"), ("charge", "refunded"), ("reserve", "back in stock"):

@@ -22,6 +22,10 @@ def contains(value: Any, pattern: Any) -> bool:
     return bool(value == pattern)
 
 
+def reject() -> None:
+    raise Reject("rejected")
+
+
 class Trial:
     """Takes one job through the history of a row, applies an operation, and describes the outcome."""
 
@@ -29,8 +33,9 @@ class Trial:
         self.simulation = Simulation(Worker("jobs", self.handle))
         self.operation, self.history, self.id, self.outcome = operation, list(TABLE["rows"][row]), "", ""
         self.phase = row.partition(",")[0]
+        self.open_part = ""
         self.job = operation.get("job", TABLE["job"])[grouping]
-        self.call("queues.put", {"queue_name": "parts"})
+        self.call("queues.put", {"queue_name": "parts", "keep": "1h"})
         self.call("queues.put", operation.get("queue", {}))
         delay = {"delay": "1h"} if self.takes("delay") else {}
         self.id = self.call("queue.produce", {"items": [self.job | delay]})["ids"][0]
@@ -54,6 +59,9 @@ class Trial:
                 self.call("queue.cancel", {"ids": ["$id"]})
             elif self.takes("delete"):
                 self.call("storage/items.delete", {"ids": ["$id"]})
+            elif self.takes("time_out"):
+                self.open_part = self.call("queue.parts", {"id": "$id", "open": True})["items"][0]["origin"]
+                self.call("storage/items.run", {"ids": ["$id"]})
             elif self.takes("end_part"):
                 part = self.call("queue.parts", {"id": "$id", "open": True})["items"][0]
                 self.call("queue.cancel", {"queue_name": "parts", "ids": [part["origin"]]})
@@ -72,6 +80,8 @@ class Trial:
             raise RetryLater(3600)
         elif self.takes("reject"):
             raise Reject("rejected")
+        elif self.takes("reject_step"):
+            item.once("pay", reject)
         elif self.takes("split"):
             return Split([NewItem("", queue="parts")])
         elif self.takes("wait"):
@@ -102,6 +112,8 @@ class Trial:
         after = self.find()["item"]
         if after["phase"] != self.phase and "call" in self.operation:
             answer += f" → {after['phase']}"
+        if self.open_part and self.simulation.client.find("parts", self.open_part).phase != "waiting":
+            answer += ", part cancelled"
         lost_steps = after["phase"] == "waiting" and before["has_checkpoints"] > after["has_checkpoints"]
         return f"{answer} without its steps" if lost_steps else str(answer)
 

@@ -26,6 +26,8 @@ export interface RedriveOptions {
    * By default, only jobs with checkpoints are resumed.
    */
   resume?: boolean;
+  /** Resumes the one job in `ids`, and runs this rejected step again with all its attempts. */
+  rerunStep?: string;
   /** Only items that have been in the dead-letter queue for this long. */
   olderThanMs?: number;
   /** The most items to move. Default: all. */
@@ -79,6 +81,7 @@ const REDRIVE_OPTIONS: OptionNames<RedriveOptions> = {
   ids: true,
   parent: true,
   resume: true,
+  rerunStep: true,
   olderThanMs: true,
   limit: true,
   rate: true,
@@ -107,6 +110,7 @@ export function writeRedrive(deadQueue: string, options: RedriveOptions): messag
     rate,
     parent,
     resume,
+    rerun_step: options.rerunStep,
   };
 }
 

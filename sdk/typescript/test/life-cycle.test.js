@@ -20,7 +20,7 @@ async function trial(operation, row, grouping) {
   const fake = new FakeQueue({ strict: true });
   const job = (operation.job ?? TABLE.job)[grouping];
   const history = [...TABLE.rows[row]];
-  let [id, outcome] = ["", ""];
+  let [id, outcome, openPart] = ["", "", ""];
   const fill = (fields) => JSON.parse(JSON.stringify(fields).replaceAll("$queue", "jobs").replaceAll("$id", id));
   const call = (name, fields) =>
     fake.client.call(name, fill(fields.dead_queue ? fields : { queue_name: "jobs", ...fields }));
@@ -32,6 +32,7 @@ async function trial(operation, row, grouping) {
     if (takes("hold")) await play();
     else if (takes("fail")) throw new RetryLater(HOUR_MS);
     else if (takes("reject")) throw new Reject("rejected");
+    else if (takes("reject_step")) await item.once("pay", () => Promise.reject(new Reject("rejected")));
     else if (takes("split")) return new Split([{ payload: "", queue: "parts" }]);
     else if (takes("wait")) await item.waitForAny(["ok", "go"]);
     else if (takes("sleep")) await item.pause("pause", HOUR_MS);
@@ -43,7 +44,10 @@ async function trial(operation, row, grouping) {
       if (takes("approve")) await call("queue.signal", { id, name: "ok", value: "1" });
       else if (takes("cancel")) await call("queue.cancel", { ids: [id] });
       else if (takes("delete")) await call("storage/items.delete", { ids: [id] });
-      else if (takes("end_part")) {
+      else if (takes("time_out")) {
+        openPart = (await call("queue.parts", { id, open: true })).items[0].origin;
+        await call("storage/items.run", { ids: [id] });
+      } else if (takes("end_part")) {
         const { items } = await call("queue.parts", { id, open: true });
         await call("queue.cancel", { queue_name: "parts", ids: [items[0].origin] });
       } else {
@@ -65,7 +69,8 @@ async function trial(operation, row, grouping) {
     const after = await find();
     const change = phaseOf(after) === phaseOf(before) || !operation.call ? "" : ` → ${phaseOf(after)}`;
     const lostSteps = before.item.has_checkpoints && !after.item.has_checkpoints && phaseOf(after) === "waiting";
-    return answer + change + (lostSteps ? " without its steps" : "");
+    const lostPart = openPart && (await fake.client.phase("parts", openPart)) !== "waiting";
+    return answer + change + (lostSteps ? " without its steps" : "") + (lostPart ? ", part cancelled" : "");
   }
 
   async function respond() {
@@ -75,7 +80,7 @@ async function trial(operation, row, grouping) {
     return find();
   }
 
-  await call("queues.put", { queue_name: "parts" });
+  await call("queues.put", { queue_name: "parts", keep: "1h" });
   await call("queues.put", { keep: "1h", ...operation.queue });
   [id] = (await call("queue.produce", { items: [{ ...job, ...(takes("delay") && { delay: "1h" }) }] })).ids;
   await play();

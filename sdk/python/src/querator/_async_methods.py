@@ -263,6 +263,7 @@ class AsyncClientMethods:
         limit: int | None = None,
         rate: int | None = None,
         resume: bool | None = None,
+        rerun_step: str | None = None,
     ) -> Redrive:
         """Starts to move items out of a dead-letter queue, and returns. `get_redrive` reports the progress.
 
@@ -276,6 +277,7 @@ class AsyncClientMethods:
         - `limit`: the most items to move. `rate`: items per second. By default neither is limited.
         - `resume`: true continues each job at the step at which it died. False restarts it, and discards its
           checkpoints and signals. By default, only jobs that have checkpoints are resumed.
+        - `rerun_step`: resumes the one job in `ids`, and runs this rejected step again with all its attempts.
         """
         fields = write_redrive(
             dead_queue,
@@ -290,6 +292,7 @@ class AsyncClientMethods:
             error_match=error_match,
             parent=parent,
             resume=resume,
+            rerun_step=rerun_step,
         )
         answer = await self.call("queue.redrive", fields)
         return read_redrive(answer["redrive"], answer.get("not_found", ()))

@@ -5,10 +5,11 @@ from __future__ import annotations
 import inspect
 from collections.abc import Callable, Sequence
 from functools import cached_property
-from typing import Any, Literal, TypeVar, overload
+from typing import TYPE_CHECKING, Any, Literal, TypeVar, overload
 
 from ._blocking import finish
 from ._errors import QueratorError
+from ._failed_parts import cancel_parts
 from ._handlers import Handler
 from ._items import Item
 from ._journal import LOOP_PREFIX, ROUND_PREFIX, Json, is_sent, key_of_step, prefixed, require_name
@@ -22,6 +23,9 @@ from ._unreadable import decoded, has_steps, leave_or_warn, leave_unknown_argume
 from ._verdicts import Reject
 from ._waits import read_signal
 
+if TYPE_CHECKING:
+    from ._tasks import Tasks
+
 R = TypeVar("R")
 D = TypeVar("D")
 
@@ -31,7 +35,8 @@ FailureReason = Literal["attempts", "expired", "rejected", "cancelled"]
 class Failed:
     """A job that has died or was cancelled, as the handler of `Task.on_failure` gets it.
 
-    Its methods make no calls, so async handlers use them too. `current_item()` is the handler's own job.
+    Only `cancel_parts` makes calls, so async handlers use the other methods too. `current_item()` is the
+    handler's own job.
     """
 
     id: str
@@ -40,6 +45,8 @@ class Failed:
     """A task that has used its own `max_attempts` is `rejected`."""
     error: str
     """The error of the last failed attempt, or the reason for cancelling. It can be empty."""
+
+    _tasks: Tasks
 
     def __init__(self, item: Item[Any], types: TaskTypes, steps: list[Json] | QueratorError) -> None:
         job = item._attempt.failed_job
@@ -142,6 +149,18 @@ class Failed:
                     raise Reject(f"the step {name!r} is in a loop; call step_key({name!r}, loop={other!r})")
         return key_of_step(self.id, self._item._attempt.failed_job.get("undone_runs", 0), label, name)
 
+    def cancel_parts(self) -> None:
+        """Cancels the job's parts, and waits until none of those of its last gather is waiting or running.
+
+        Call it before you undo anything, because parts outlive a gather that has timed out. It raises
+        `PermissionError` if the API key may not cancel or read some of the parts.
+        """
+        self._tasks.client._run_calls(cancel_parts, StepCall(self._item, blocking=True), self.id)
+
+    async def cancel_parts_async(self) -> None:
+        """`cancel_parts` for asyncio."""
+        await self._tasks.async_client._run_calls(cancel_parts, StepCall(self._item, blocking=False), self.id)
+
     def _existing_steps(self) -> dict[str, Json]:
         if isinstance(self._steps, QueratorError):
             raise Reject(f"cannot read the steps of the failed job: {self._steps}")
@@ -166,7 +185,7 @@ def _is_open_loop(stored: Json) -> bool:
     return stored["name"].startswith(LOOP_PREFIX) and not stored.get("finished")
 
 
-def item_handler(function: Callable[[Failed], object], types: TaskTypes, strict: bool) -> Handler:
+def item_handler(function: Callable[[Failed], object], types: TaskTypes, tasks: Tasks) -> Handler:
     """Makes the user's function a handler of the jobs that a queue adds for it."""
     try:
         inspect.signature(function).bind(None)
@@ -175,13 +194,17 @@ def item_handler(function: Callable[[Failed], object], types: TaskTypes, strict:
     if inspect.isgeneratorfunction(function) or inspect.isasyncgenfunction(function):
         raise TypeError(f"the failure handler {function!r} must not yield")
 
+    async def read(item: Item[Any], blocking: bool) -> Failed:
+        item._strict = bool(tasks.strict)
+        failed = Failed(item, types, await _read_steps(item, blocking))
+        failed._tasks = tasks
+        return failed
+
     def handle(item: Item[Any]) -> object:
-        item._strict = strict
-        return function(Failed(item, types, finish(_read_steps(item, blocking=True))))
+        return function(finish(read(item, blocking=True)))
 
     async def handle_async(item: Item[Any]) -> object:
-        item._strict = strict
-        returned: Any = function(Failed(item, types, await _read_steps(item, blocking=False)))
+        returned: Any = function(await read(item, blocking=False))
         return await returned
 
     return handle_async if inspect.iscoroutinefunction(function) else handle

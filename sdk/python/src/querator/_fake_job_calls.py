@@ -85,7 +85,8 @@ class FakeJobCalls:
             "reason is invalid; cannot be greater than '1024' bytes",
         )
         for request in [{"id": each} for each in fields.get("ids", ())] or [fields]:
-            if (job := self._jobs.find(queue, request)) and not job.ended:
+            job = self._jobs.find(queue, request)
+            if job and (not job.ended or (job.state == "dead" and fields.get("cancel_parts"))):
                 self._jobs.cancel(job, reason)
             items.append({"id": job.id, "state": job.state} if job else {"state": "gone"})
         return {"items": items}

@@ -7,13 +7,15 @@ from datetime import datetime
 from typing import TYPE_CHECKING, Any, Generic, TypeVar, cast
 from weakref import WeakValueDictionary
 
+from ._after_outbox import after_outbox
 from ._arrival import UNDECLARED, loss_in
 from ._attempt import running_item
 from ._blocking import finish
+from ._connection import MakeCall
 from ._durations import Duration
 from ._errors import QueratorError
 from ._handles import HANDLE_KINDS, HandleKind
-from ._jobs import CancelState, JobInfo, JobPhase, JobStatus, Signal, job_fields
+from ._jobs import CancelState, JobInfo, JobPhase, JobStatus, Signal, find_job, job_fields
 from ._journal import Json
 from ._parts import read_value
 from ._results import wait_for_result
@@ -72,15 +74,15 @@ class Job(Generic[R_co]):
     ) -> R_co:
         """Waits for the task's return value. Raises `Dead`, `JobCancelled`, `Gone` or `TimeoutError`."""
         job, run = job_fields(self.queue, self.id, self.alias), self._tasks.client._run_calls
-        return cast(R_co, run(wait_for_result, job, timeout, on_progress, self._returns, self._require_kind))
+        return cast(R_co, run(self._result, job, timeout, on_progress))
 
     def status(self) -> JobStatus:
         """The job's current status. `Client.find` has more details."""
-        return self._own(self._tasks.client.find(self.queue, self.id, alias=self.alias)).status
+        return finish(self._find(blocking=True)).status
 
     def phase(self) -> JobPhase:
         """Where the job is in its life cycle. Unlike `status`, it tells a delay from a back-off."""
-        return self._own(self._tasks.client.find(self.queue, self.id, alias=self.alias)).phase
+        return finish(self._find(blocking=True)).phase
 
     def cancel(self, reason: str = "") -> CancelState:
         """Cancels the job and its parts (Celery: `revoke`)."""
@@ -95,7 +97,7 @@ class Job(Generic[R_co]):
 
     def awaited_signals(self) -> list[str]:
         """The names of the signals that the job is waiting for now."""
-        return list(self._own(self._tasks.client.find(self.queue, self.id, alias=self.alias)).awaited_signals)
+        return list(finish(self._find(blocking=True)).awaited_signals)
 
     def reschedule(self, delay: Duration | datetime) -> bool:
         """Moves a waiting or delayed job to another time. Returns false if it is in another state."""
@@ -107,17 +109,15 @@ class Job(Generic[R_co]):
     ) -> R_co:
         """`result` for asyncio."""
         job, run = job_fields(self.queue, self.id, self.alias), self._tasks.async_client._run_calls
-        return cast(
-            R_co, await run(wait_for_result, job, timeout, on_progress, self._returns, self._require_kind)
-        )
+        return cast(R_co, await run(self._result, job, timeout, on_progress))
 
     async def status_async(self) -> JobStatus:
         """`status` for asyncio."""
-        return (self._own(await self._tasks.async_client.find(self.queue, self.id, alias=self.alias))).status
+        return (await self._find(blocking=False)).status
 
     async def phase_async(self) -> JobPhase:
         """`phase` for asyncio."""
-        return (self._own(await self._tasks.async_client.find(self.queue, self.id, alias=self.alias))).phase
+        return (await self._find(blocking=False)).phase
 
     async def cancel_async(self, reason: str = "") -> CancelState:
         """`cancel` for asyncio."""
@@ -132,7 +132,7 @@ class Job(Generic[R_co]):
 
     async def awaited_signals_async(self) -> list[str]:
         """`awaited_signals` for asyncio."""
-        found = self._own(await self._tasks.async_client.find(self.queue, self.id, alias=self.alias))
+        found = await self._find(blocking=False)
         return list(found.awaited_signals)
 
     async def reschedule_async(self, delay: Duration | datetime) -> bool:
@@ -140,16 +140,36 @@ class Job(Generic[R_co]):
         job_id, alias = await self._target(blocking=False)
         return await self._tasks.async_client.reschedule(self.queue, job_id, delay, alias=alias)
 
+    @property
+    def _waits_for_outbox(self) -> bool:
+        return bool(self.alias) and self._tasks._policy.since_0_6
+
+    async def _result(
+        self, call: MakeCall, job: Json, timeout: Duration | None, on_progress: Callable[[str], object] | None
+    ) -> Any:
+        arguments = job, timeout, on_progress, self._returns, self._require_kind
+        if self._waits_for_outbox:
+            return await after_outbox(call, wait_for_result, *arguments)
+        return await wait_for_result(call, *arguments)
+
+    async def _find(self, blocking: bool) -> JobInfo:
+        tasks = self._tasks
+        if self._waits_for_outbox:
+            job = job_fields(self.queue, self.id, self.alias)
+            if blocking:
+                return self._own(tasks.client._run_calls(after_outbox, find_job, job))
+            return self._own(await tasks.async_client._run_calls(after_outbox, find_job, job))
+        if blocking:
+            return self._own(tasks.client.find(self.queue, self.id, alias=self.alias))
+        return self._own(await tasks.async_client.find(self.queue, self.id, alias=self.alias))
+
     async def _target(self, blocking: bool) -> tuple[str, str]:
         """The id or alias for a call that changes the job. A checked alias is replaced, since it can move."""
-        tasks, is_enforced = self._tasks, self._tasks._policy.since_0_6
-        if not (self.alias and self._task):
+        is_enforced = self._tasks._policy.since_0_6
+        if not (self.alias and (is_enforced or self._task)):
             return self.id, self.alias
         try:
-            if blocking:
-                found = self._own(tasks.client.find(self.queue, alias=self.alias))
-            else:
-                found = self._own(await tasks.async_client.find(self.queue, alias=self.alias))
+            found = await self._find(blocking)
         except QueratorError:
             if is_enforced:
                 raise

@@ -264,6 +264,7 @@ class ClientMethods:
         limit: int | None = None,
         rate: int | None = None,
         resume: bool | None = None,
+        rerun_step: str | None = None,
     ) -> Redrive:
         """Starts to move items out of a dead-letter queue, and returns. `get_redrive` reports the progress.
 
@@ -277,6 +278,7 @@ class ClientMethods:
         - `limit`: the most items to move. `rate`: items per second. By default neither is limited.
         - `resume`: true continues each job at the step at which it died. False restarts it, and discards its
           checkpoints and signals. By default, only jobs that have checkpoints are resumed.
+        - `rerun_step`: resumes the one job in `ids`, and runs this rejected step again with all its attempts.
         """
         fields = write_redrive(
             dead_queue,
@@ -291,6 +293,7 @@ class ClientMethods:
             error_match=error_match,
             parent=parent,
             resume=resume,
+            rerun_step=rerun_step,
         )
         answer = self.call("queue.redrive", fields)
         return read_redrive(answer["redrive"], answer.get("not_found", ()))

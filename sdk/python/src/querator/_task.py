@@ -196,7 +196,7 @@ class Task(Generic[P, R_co]):
         def register(function: F) -> F:
             if isinstance(function, Task):
                 raise TypeError("a failure handler is a plain function; remove its @tasks.task")
-            handler = item_handler(function, self._types, bool(self._tasks.strict))
+            handler = item_handler(function, self._types, self._tasks)
             self._tasks._add_failure_handler(self.name, handler, final)
             return function
 
@@ -225,7 +225,8 @@ class Task(Generic[P, R_co]):
         limit = self._policy.retries.max_attempts if self._policy.retries else None
         if limit and item.attempts > limit:
             # The worker of the last attempt crashed, so it could not reject the job.
-            raise Reject(f"the task has used its {limit} attempts: {item.error or 'the lease ran out'}")
+            cause = item.failures[-1].error if item.failures else item.error
+            raise Reject(f"the task has used its {limit} attempts: {cause or 'the lease ran out'}")
         item._attempt.is_last |= item.attempts == limit
         item._strict = bool(self._policy.strict)
         parsed = decoded(self._types.parse, item.data)

@@ -77,10 +77,13 @@ export class JobCalls {
     return { state, status, item: { ...item, kind: job.item.kind, phase, has_checkpoints, ...handling } };
   }
 
-  #cancel({ queue_name, ids = [""], alias, reason = "" }: JobFields): messages.QueueCancelResponse {
+  #cancel({ queue_name, ids = [""], alias, reason = "", cancel_parts }: JobFields): messages.QueueCancelResponse {
     const items = ids.map((id) => {
       const job = this.store.find({ queue_name, id, alias });
       if (job && !job.ending) job.cancel(reason, this.store.now);
+      else if (cancel_parts && job?.phase(this.store.now) === "dead") {
+        for (const part of job.children) part.cancel(reason, this.store.now);
+      }
       return { id: job?.id ?? id, state: job?.phase(this.store.now) ?? "gone" };
     });
     return { items };

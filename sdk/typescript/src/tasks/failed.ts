@@ -13,6 +13,7 @@ import { readStepValue } from "../steps/values.js";
 import { Shape, VALUE_OPTIONS } from "../values/shape.js";
 import { describe, Reject } from "../verdicts.js";
 import { warnOnce } from "../warnings.js";
+import { cancelParts } from "./failed-parts.js";
 import { andThen, misfitText } from "./schemas.js";
 
 const BAD_REQUEST = 400;
@@ -69,6 +70,12 @@ export interface FailedWithSignals<P = unknown> extends Failed<P> {
   signal<V = unknown>(this: void, name: string): V | undefined;
   /** With a `fallback`, the value has its type. */
   signal<V>(this: void, name: string, fallback: V): V;
+  /**
+   * Cancels the job's parts, and waits until none of those of its last gather is waiting or running. Await it before you
+   * undo anything, because parts outlive a gather that has timed out. It fails if the API key may not cancel or read some
+   * of the parts.
+   */
+  cancelParts(this: void): Promise<void>;
 }
 
 /** Options of a failure handler. */
@@ -94,7 +101,7 @@ export async function readFailed<P>(
   const link = (item as { [FAILURE]?: FailureLink })[FAILURE];
   if (!link) throw new Reject(`only the queue can add jobs of the kind '${item.kind}'; this one names no failed job`);
   const { id = "", reason, error = "" } = link.job;
-  const all = await readCheckpoints(item, link);
+  const all = link.job.has_checkpoints ? await readCheckpoints(item, link) : [];
   const steps = byName(all, (each) => !each.signal && each.name !== UNREADABLE);
   const signals = byName(all, (each) => Boolean(each.signal) && !each.timed_out);
   const find = (name: string) => findStep(existing(steps), name);
@@ -123,6 +130,12 @@ export async function readFailed<P>(
       const stored = existing(signals).get(name);
       return stored ? valueOf(stored) : fallback;
     },
+    cancelParts: async () => {
+      // After a redrive, the cancel would stop the job itself.
+      const stored = await readCheckpoints(item, link);
+      if (stored instanceof Reject) throw stored;
+      await cancelParts(link.call, item, id);
+    },
     stepKey: (name, options = {}) => {
       checkOptions("the options of stepKey", options, { loop: true });
       return scopeOf(steps, name, options.loop).stepKey(runOf(id, link.job.undone_runs), name);
@@ -141,9 +154,9 @@ function restore(name: string, stored: Checkpoint, shape: Shape, { call, context
 }
 
 /** If the steps are gone, only their use fails, because a handler that does not read them can still run. */
-async function readCheckpoints(item: Item, { job, call }: FailureLink): Promise<Checkpoint[] | Reject> {
+async function readCheckpoints(item: Item, { call }: FailureLink): Promise<Checkpoint[] | Reject> {
   try {
-    return job.has_checkpoints ? await listCheckpoints(call, item.queue, item.id, { of_failed_job: true }) : [];
+    return await listCheckpoints(call, item.queue, item.id, { of_failed_job: true });
   } catch (cause) {
     if (!(cause instanceof QueratorError && cause.code === BAD_REQUEST && cause.reason !== "too-old")) throw cause;
     item.signal.throwIfAborted();

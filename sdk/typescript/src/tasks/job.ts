@@ -1,6 +1,6 @@
 import { Client } from "../client.js";
 import type { MakeCall } from "../declaring.js";
-import { find, writeRef } from "../jobs.js";
+import { find, findAfterOutbox, writeRef } from "../jobs.js";
 import type { CancelOptions, CancelResult, JobPhase, JobRef, JobStatus, SignalResult } from "../jobs.js";
 import type { ResultOptions } from "../results.js";
 import { refuseOrWarn, type Strictness } from "../strictness.js";
@@ -81,7 +81,7 @@ export class Job<R = unknown> {
   async result(options?: ResultOptions): Promise<R> {
     const result = await this.#use((ref) => {
       const waiting = this.#client.result(this.queue, ref, options);
-      // A job that was still in the outbox can be checked only afterwards.
+      // A job that did not exist yet can be checked only afterwards.
       return typeof ref === "string" || this.#strict !== "0.6" ? waiting : waiting.finally(() => this.#resolveAlias());
     });
     return validate(this.#schema, this.#schema ? result : (result ?? null), "the job's result");
@@ -125,16 +125,16 @@ export class Job<R = unknown> {
 
   async #use<A>(call: (ref: JobRef) => Promise<A>): Promise<A> {
     if (this.id || !this.#kind) return call(this.#ref);
-    if (this.#strict === "0.6") return call(await this.#resolveAlias());
+    if (this.#strict === "0.6") return call(await this.#resolveAlias(findAfterOutbox));
     // The earlier modes only warn, so a lookup that fails must not fail the call.
     const [answer] = await Promise.all([call(this.#ref), Promise.allSettled([this.#resolveAlias()])]);
     return answer;
   }
 
   /** Resolves to the job's id if it exists, because the alias could pass to another job before the next call. */
-  async #resolveAlias(): Promise<JobRef> {
+  async #resolveAlias(lookUp = find): Promise<JobRef> {
     const fields = { queue_name: this.queue, ...writeRef(this.#ref) };
-    const { state, item = {} } = await find(this.#client.call.bind(this.#client), fields);
+    const { state, item = {} } = await lookUp(this.#client.call.bind(this.#client), fields);
     if (state === "gone") return this.#ref;
     if (item.kind !== this.#kind) {
       const problem = `the alias names a job of the kind '${item.kind ?? ""}', not '${this.#kind}'`;

@@ -118,7 +118,11 @@ export class Task<P, R = unknown, PO = Stored<P>, RO = Stored<R>> {
     const { maxAttempts = Infinity } = this.#options;
     const run = async (item: Item) => {
       // No worker could reject a last attempt that ended in a crash or a timeout.
-      if (item.attempts > maxAttempts) throw new Reject(item.error || `the task has used its ${maxAttempts} attempts`);
+      if (item.attempts > maxAttempts) {
+        // After an expired lease, `error` is that of an earlier attempt.
+        const cause = item.error && (item.failures.at(-1)?.error ?? item.error);
+        throw new Reject(cause || `the task has used its ${maxAttempts} attempts`);
+      }
       return this.#output(await work(item.payload as PO, item as JobItem<PO>));
     };
     return Object.assign(new Route((item) => this.#check.inWorker(decode(item) ?? {}), run), {

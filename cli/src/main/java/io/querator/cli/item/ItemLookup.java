@@ -6,6 +6,7 @@ import io.querator.client.QueratorClient;
 import io.querator.client.QueratorException;
 import io.querator.client.message.QueueItem;
 import io.querator.client.message.StorageItemsFindRequest;
+import io.querator.client.release.AfterOutbox;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -30,7 +31,12 @@ public record ItemLookup(QueratorClient client, String queue) {
 
   /// @throws CommandFailure if no item has the alias
   String originOf(String alias) {
-    return find(StorageItemsFindRequest.newBuilder().setAlias(alias), alias)
+    return AfterOutbox.call(
+            true,
+            after ->
+                find(
+                    StorageItemsFindRequest.newBuilder().setAlias(alias).setAfterOutbox(after),
+                    alias))
         .map(found -> found.getItem().getOrigin())
         .orElseThrow(() ->
             new CommandFailure(ExitStatus.FAILED, queue + " has no item with the alias " + alias));

@@ -9,6 +9,8 @@ import io.querator.cli.shell.CommandFailure;
 import io.querator.cli.shell.Json;
 import io.querator.cli.shell.Output;
 import io.querator.cli.shell.Shell;
+import io.querator.client.message.QueueWaitRequest;
+import io.querator.client.release.AfterOutbox;
 import io.querator.client.work.Results;
 import java.time.Duration;
 import java.util.concurrent.TimeoutException;
@@ -58,6 +60,10 @@ public final class WaitCommand extends NodeCommand {
     Results results = new Results(client(), queue);
     Duration limit = requireNonNullElse(maxWait, NO_LIMIT);
     if (id == null) {
+      // Until the item has left the outbox, its alias may name an earlier item.
+      var request = QueueWaitRequest.newBuilder().setQueueName(queue).setAlias(alias.text());
+      var _ =
+          AfterOutbox.call(true, after -> client().waitFor(request.setAfterOutbox(after).build()));
       print(
           Json.object().put("alias", alias.text()),
           await(results.byAlias(), alias.text(), limit, output()),

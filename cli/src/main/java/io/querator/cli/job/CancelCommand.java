@@ -10,6 +10,7 @@ import io.querator.cli.shell.Shell;
 import io.querator.client.message.QueueCancelRequest;
 import io.querator.client.message.QueueCancelResponse;
 import io.querator.client.message.QueueCancelledItem;
+import io.querator.client.release.AfterOutbox;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
@@ -52,6 +53,9 @@ public final class CancelCommand extends NodeCommand {
       description = "a message for the worker and for the job's history")
   private String reason = "";
 
+  @Option(names = "--parts", description = "also cancel the open parts of jobs that are dead")
+  private boolean parts;
+
   private final Set<String> skippedQueues = new TreeSet<>();
   private int cancelled;
 
@@ -86,12 +90,21 @@ public final class CancelCommand extends NodeCommand {
             .addAllIds(batch)
             .setAlias(alias.text())
             .setReason(reason)
+            .setCancelParts(parts)
             .build();
-    QueueCancelResponse response = client().cancel(request);
+    QueueCancelResponse response =
+        AfterOutbox.call(
+            alias.isGiven(),
+            after -> client().cancel(request.toBuilder().setAfterOutbox(after).build()));
     listing.add(response.getItemsList());
     skippedQueues.addAll(response.getSkippedQueuesList());
     for (QueueCancelledItem job : response.getItemsList()) {
       String name = "item " + (alias.isGiven() ? "with the alias " + alias.text() : job.getId());
+      if (parts && job.getState().equals("dead")) {
+        cancelled++;
+        output().note("the " + name + " stays dead, and its open parts are being cancelled");
+        continue;
+      }
       switch (job.getState()) {
         case "cancelled", "cancelling" -> cancelled++;
         case "gone" -> output().note(queue + " has no " + name);

@@ -9,6 +9,7 @@ import io.querator.cli.shell.Words;
 import io.querator.cli.text.UsageException;
 import io.querator.client.message.Checkpoint;
 import io.querator.client.message.QueueSignalRequest;
+import io.querator.client.release.AfterOutbox;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
@@ -51,7 +52,10 @@ public final class SignalCommand extends NodeCommand {
   public Integer call() throws IOException {
     QueueSignalRequest request = request();
     warnUnlessJson(request.getValue());
-    Checkpoint stored = client().signal(request);
+    Checkpoint stored =
+        AfterOutbox.call(
+            alias.isGiven(),
+            after -> client().signal(request.toBuilder().setAfterOutbox(after).build()));
     String signal = "the signal '" + request.getName() + "'";
     if (stored.getTimedOut()) {
       output()

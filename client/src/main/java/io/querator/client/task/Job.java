@@ -20,6 +20,7 @@ import io.querator.client.message.StorageItem;
 import io.querator.client.message.StorageItemsFindRequest;
 import io.querator.client.message.StorageItemsRunRequest;
 import io.querator.client.message.StorageItemsRunResponse;
+import io.querator.client.release.AfterOutbox;
 import io.querator.client.work.JobHandle;
 import io.querator.client.work.Results;
 import io.querator.client.work.TaskRules;
@@ -148,12 +149,19 @@ public final class Job<R> implements JobHandle {
               + this
               + " is unknown, because a step has declared it as Job.class; use tasks.job(TASK, job.id())");
     }
+    if (waitsForOutbox(name)) {
+      lookUp(); // Until the job has left the outbox, its alias may name an earlier job.
+    }
     Results results = new Results(client, queue);
     return decode(
         rules,
         (name.alias().isEmpty() ? results : results.byAlias(this::checkKind))
             .awaitText(name.text(), timeout, onProgress),
         type);
+  }
+
+  private boolean waitsForOutbox(Name job) {
+    return rules.since06() && !job.alias().isEmpty();
   }
 
   private void checkKind(QueueItem found) {
@@ -218,12 +226,16 @@ public final class Job<R> implements JobHandle {
   private QueueItem lookUp() {
     try {
       QueueItem found =
-          client.waitFor(
-              QueueWaitRequest.newBuilder()
-                  .setQueueName(queue)
-                  .setId(name.id())
-                  .setAlias(name.alias())
-                  .build());
+          AfterOutbox.call(
+              waitsForOutbox(name),
+              after ->
+                  client.waitFor(
+                      QueueWaitRequest.newBuilder()
+                          .setQueueName(queue)
+                          .setId(name.id())
+                          .setAlias(name.alias())
+                          .setAfterOutbox(after)
+                          .build()));
       checkKind(found);
       return found;
     } catch (QueratorException e) {
@@ -267,7 +279,9 @@ public final class Job<R> implements JobHandle {
     if (target.alias().isEmpty()) {
       request.addIds(target.id());
     }
-    QueueCancelResponse response = client.cancel(request.build());
+    QueueCancelResponse response =
+        AfterOutbox.call(
+            waitsForOutbox(target), after -> client.cancel(request.setAfterOutbox(after).build()));
     return new CancelOutcome(
         JobState.of(response.getItems(0).getState()), response.getSkippedQueuesList());
   }
@@ -286,15 +300,16 @@ public final class Job<R> implements JobHandle {
     String json =
         rules.check(rules.item("signal", value), queue).message().getBytes().toStringUtf8();
     Name target = target();
+    QueueSignalRequest.Builder request =
+        QueueSignalRequest.newBuilder()
+            .setQueueName(queue)
+            .setId(target.id())
+            .setAlias(target.alias())
+            .setName(signal)
+            .setValue(json);
     Checkpoint stored =
-        client.signal(
-            QueueSignalRequest.newBuilder()
-                .setQueueName(queue)
-                .setId(target.id())
-                .setAlias(target.alias())
-                .setName(signal)
-                .setValue(json)
-                .build());
+        AfterOutbox.call(
+            waitsForOutbox(target), after -> client.signal(request.setAfterOutbox(after).build()));
     // After a lost response, the client's retry finds the value that its first attempt has stored.
     return new SignalOutcome(
         !stored.getTimedOut() && stored.getValue().equals(json), stored.getJobDead());

@@ -12,8 +12,8 @@ import java.util.function.Consumer;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/// A job that has died or was cancelled, as its failure handler gets it. Its methods make no calls.
-/// Thread-safe.
+/// A job that has died or was cancelled, as its failure handler gets it. Only [#cancelParts] makes
+/// calls. Thread-safe.
 ///
 /// ```java
 /// tasks.worker()
@@ -170,6 +170,15 @@ public final class Failed<P> {
     Checkpoint stored = steps.get(Scope.LOOP_PREFIX + loop);
     Scope round = stored == null ? Scope.firstRoundOf(loop) : Scope.currentRoundOf(stored);
     return round.stepKey(id(), job.getUndoneRuns(), name);
+  }
+
+  /// Cancels the job's parts, and waits until none of those of its last gather is waiting or
+  /// running. Call it before you undo anything, because parts outlive a gather that has timed out.
+  ///
+  /// @throws IllegalStateException if the API key may not cancel or read some of the parts
+  /// @throws Reject if the failed job was redriven or deleted
+  public void cancelParts() throws InterruptedException {
+    new FailedParts(item.attempt().store, item.queue(), id()).cancel();
   }
 
   private void requireSteps() {

@@ -258,6 +258,9 @@ final class FakeCalls implements LocalCalls {
     QueueCancelResponse.Builder response = QueueCancelResponse.newBuilder();
     for (String id : request.getAlias().isEmpty() ? request.getIdsList() : List.of("")) {
       Optional<FakeJob> found = jobs.queue(request.getQueueName()).find(id, request.getAlias());
+      if (request.getCancelParts()) {
+        found.ifPresent(job -> jobs.cancelPartsIfDead(job, request.getReason()));
+      }
       response
           .addItemsBuilder()
           .setId(found.map(job -> job.item.getId()).orElse(id))

@@ -299,6 +299,12 @@ final class FakeJobs {
     return job.phase();
   }
 
+  synchronized void cancelPartsIfDead(FakeJob job, String reason) {
+    if (job.state == State.DEAD) {
+      job.children.forEach(part -> cancelWithParts(part, reason));
+    }
+  }
+
   private void cancelWithParts(FakeJob job, String reason) {
     Item<?> running = job.running;
     if (running != null && job.state == State.LEASED) {

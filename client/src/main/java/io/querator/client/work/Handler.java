@@ -27,11 +27,15 @@ public interface Handler<T> {
     return item -> {
       if (item.attempts() > attempts) {
         // The last attempt has crashed its worker, or has run too long.
+        String cause =
+            item.failures().isEmpty()
+                ? item.error()
+                : item.failures().get(item.failures().size() - 1).getError();
         throw new Reject(
             "all "
                 + attempts
                 + " attempts are used up"
-                + (item.error().isEmpty() ? "" : ": " + item.error()));
+                + (item.error().isEmpty() ? "" : ": " + cause));
       }
       item.attempt().attemptsMax = attempts;
       try {

@@ -49,6 +49,13 @@ final class FakeTrial extends Trial {
       case "hold" -> play();
       case "complete" -> {}
       case "fail" -> throw new RetryLater(HOUR);
+      case "reject_step" ->
+          item.onceUnchecked(
+              "pay",
+              String.class,
+              () -> {
+                throw new Reject("rejected");
+              });
       case "reject" -> throw new Reject("rejected");
       case "split" -> item.split(List.of(NewItem.text("").queue("parts")));
       case "wait" -> item.waitForAny(List.of("ok", "go"));

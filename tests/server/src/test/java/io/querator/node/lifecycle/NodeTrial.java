@@ -58,6 +58,9 @@ final class NodeTrial extends Trial {
       history.remove();
       call("queue.checkpoint", job + "'name':'step','value':'1'}");
     }
+    if (history.element().equals("reject_step")) {
+      call("queue.checkpoint", job + "'name':'pay','value':'rejected','rejected':true}");
+    }
     switch (history.remove()) {
       case "hold" -> play();
       case "complete" ->
@@ -65,7 +68,7 @@ final class NodeTrial extends Trial {
               "queue.complete",
               "{'queue_name':'$queue','request_timeout':'1m','done':[{" + id + "}]}");
       case "fail" -> call("queue.retry", retry + "'delay':'1h'}]}");
-      case "reject" -> {
+      case "reject", "reject_step" -> {
         call("queue.retry", retry + "'dead':true}]}");
         // Until the job has reached the dead-letter queue, it is listed here.
         settled(

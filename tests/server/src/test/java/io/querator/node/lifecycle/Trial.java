@@ -34,6 +34,9 @@ abstract class Trial {
   private String id = "";
   private String outcome = "";
 
+  /// The part that has outlived its split, or empty.
+  private String openPart = "";
+
   Trial(Cell cell, QueratorClient client, String queue) {
     this.cell = cell;
     this.client = client;
@@ -54,7 +57,7 @@ abstract class Trial {
 
   final String run() {
     ObjectNode settings = parse("{'queue_name':'$queue','keep':'1h'}");
-    call("queues.put", "{'queue_name':'parts'}");
+    call("queues.put", "{'queue_name':'parts','keep':'1h'}");
     call("queues.put", merged(settings, cell.definition().path("queue")));
     JsonNode job = merged(parse(history.remove("delay") ? "{'delay':'1h'}" : "{}"), cell.job());
     id =
@@ -69,7 +72,7 @@ abstract class Trial {
   /// too.
   final void play() {
     while (!history.isEmpty()) {
-      if (history.element().matches("approve|cancel|delete|end_part")) {
+      if (history.element().matches("approve|cancel|delete|end_part|time_out")) {
         intervene(history.remove());
       } else {
         attempt();
@@ -92,7 +95,12 @@ abstract class Trial {
             settled(
                 () -> call("queue.parts", open).at("/items/0/origin").asText(),
                 origin -> !origin.isEmpty());
-        call("queue.cancel", "{'queue_name':'parts','ids':['" + part + "']}");
+        if (word.equals("time_out")) {
+          openPart = part;
+          call("storage/items.run", "{'queue_name':'$queue','ids':['$id']}");
+        } else {
+          call("queue.cancel", "{'queue_name':'parts','ids':['" + part + "']}");
+        }
         settled(this::find, job -> !phase(job).equals("waiting_for_parts"));
       }
     }
@@ -108,7 +116,7 @@ abstract class Trial {
       return "starts as " + phase(before);
     }
     String answer = answer(cell.operation().equals("export") ? export() : respond());
-    return settled(() -> answer + change(before, find()), cell.expected()::equals);
+    return settled(() -> answer + change(before, find()) + changeOfPart(), cell.expected()::equals);
   }
 
   private String answer(JsonNode response) {
@@ -142,6 +150,14 @@ abstract class Trial {
             && !after.at("/item/has_checkpoints").asBoolean();
     return (phase(after).equals(phase(before)) ? "" : " → " + phase(after))
         + (lostSteps ? " without its steps" : "");
+  }
+
+  private String changeOfPart() {
+    boolean isOpen =
+        openPart.isEmpty()
+            || phase(call("queue.wait", "{'queue_name':'parts','id':'" + openPart + "'}"))
+                .equals("waiting");
+    return isOpen ? "" : ", part cancelled";
   }
 
   private static String phase(JsonNode job) {
