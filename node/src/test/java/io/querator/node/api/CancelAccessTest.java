@@ -128,6 +128,63 @@ class CancelAccessTest {
   }
 
   @Test
+  void cancelsThePartsOfADeadJobWithTheCallersPermissions() {
+    splitInTwo("orders", order, "payments");
+    String payment = lease("payments");
+    admin("storage/items.run", "{'queue_name':'orders','ids':['" + order + "']}");
+    admin(
+        "queue.retry",
+        "{'queue_name':'orders','items':[{'id':'" + lease("orders") + "','dead':true}]}");
+    String request = "{'queue_name':'orders','ids':['" + order + "'],'cancel_parts':true}";
+
+    Answer answer =
+        with(
+            key("'namespace_scope':'shop','permissions':['queue.cancel']"),
+            "queue.cancel",
+            request);
+    cancel(AdminKey.TEXT);
+    awaitSent("orders");
+
+    assertThat(answer.body().path("skipped_queues"))
+        .extracting(JsonNode::asText)
+        .containsExactly("payments");
+    assertThat(isCancelled("payments", payment)).isFalse();
+    admin("queue.cancel", request);
+    await().atMost(Duration.ofMinutes(1)).until(() -> isCancelled("payments", payment));
+    assertThat(with(AdminKey.TEXT, "queue.cancel", request.replace("orders", "payments")).message())
+        .contains("keep");
+    assertThat(
+            with(AdminKey.TEXT, "queue.cancel", request.replace("cancel_parts", "after_outbox"))
+                .message())
+        .contains("needs 'alias'");
+  }
+
+  @Test
+  void rerunsAStepOnlyForACallerWhoMayResumeTheJob() {
+    admin(
+        "queue.checkpoint",
+        "{'queue_name':'orders','id':'" + order + "','name':'pay','rejected':true}");
+    admin("queue.retry", "{'queue_name':'orders','items':[{'id':'" + order + "','dead':true}]}");
+    lease("orders-dead");
+    String request = "{'dead_queue':'orders-dead','ids':['" + order + "'],'rerun_step':'pay'}";
+
+    assertThat(
+            with(
+                    key("'queues':['orders-dead'],'permissions':['queue.*']"),
+                    "queue.redrive",
+                    request)
+                .status())
+        .isEqualTo(403);
+    assertThat(with(key("'permissions':['queue.*']"), "queue.redrive", request).message())
+        .contains("is leased");
+    assertThat(
+            admin("queue.checkpoints", "{'queue_name':'orders','id':'" + order + "'}")
+                .at("/items/0/rejected")
+                .asBoolean())
+        .isTrue();
+  }
+
+  @Test
   void stillSendsThePartsForASkippedQueue() {
     admin("queue.pause", "{'queue_name':'payments','produce':true}");
     splitInTwo("orders", order, "payments");

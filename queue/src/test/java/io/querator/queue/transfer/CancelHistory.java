@@ -24,6 +24,7 @@ import io.querator.storage.catalog.QueueDefinition.RetryRule;
 import io.querator.storage.catalog.Subscription;
 import io.querator.storage.item.ItemExtra;
 import io.querator.storage.item.ItemFlow;
+import io.querator.storage.item.JobRuns;
 import io.querator.storage.item.Move;
 import io.querator.storage.item.RowState;
 import io.querator.storage.item.StoredItem;
@@ -143,7 +144,10 @@ final class CancelHistory {
       case 23 -> cluster.replaceOwner(pick(senders()));
       case 24 -> redrive(1);
       case 25 -> changeQueue(partition.settings.queue());
-      default -> cluster.stepAll(senders());
+      default -> {
+        cancelPartsOfDeadJobs();
+        cluster.stepAll(senders());
+      }
     }
     noteArrivals();
     cluster.stepSome(senders());
@@ -186,6 +190,37 @@ final class CancelHistory {
       if (defect == CancelDefect.LEASE_ENDED_EARLY) {
         partition.owner().call(new LeaseCommand.Release(ids, 0));
       }
+    }
+  }
+
+  private void cancelPartsOfDeadJobs() {
+    // The kept record has no payload, so the dead letter supplies the job's name.
+    for (SimulatedPartition partition : cluster.partitions(KEEPING)) {
+      for (StoredItem row : partition.rows()) {
+        if (row.head().isKept() && row.extra().chain().split() != null) {
+          cluster.partitions(DEAD).getFirst().rows().stream()
+              .filter(letter ->
+                  letter.head().isQueued()
+                      && letter.extra().origin().equals(row.extra().origin())
+                      && letter.extra().chain().events().equals(row.extra().chain().events()))
+              .findAny()
+              .ifPresent(
+                  letter -> cancelParts(partition, row, ChainLedger.payload(letter.content())));
+        }
+      }
+    }
+  }
+
+  private void cancelParts(SimulatedPartition partition, StoredItem kept, String job) {
+    List<String> runs = ledger.runsOf(job);
+    ledger.requested.addAll(runs);
+    var cancel =
+        new JobCommand.Cancel(
+            List.of(ItemId.of(partition.key, kept.head())), "stop", CancelScope.ALL, true);
+    if (partition.anyOwner(random).call(cancel) instanceof Outcome.Done<CancelResult>(var result)
+        && result.states().getFirst() == CancelResult.State.DEAD) {
+      runs.forEach(
+          run -> onTheirWay.add(new Cancelled(partition, run, JobRuns.of(kept.extra()).getLast())));
     }
   }
 

@@ -9,6 +9,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 /// Which jobs of a [CancelHistory] are cancelled, and what the store has committed about them. A
@@ -33,18 +34,37 @@ final class CancelLedger {
   /// The parts that a redrive has turned into independent jobs.
   private final Set<String> detached = new HashSet<>();
 
+  /// How often each job has been redriven.
+  private final Map<String, Integer> runs = new HashMap<>();
+
   /// @param partOf empty for a follow-up
-  private record Sent(String by, List<String> partOf, boolean required) {}
+  /// @param stoppedBy those jobs, and the runs in which they were when they sent their parts
+  private record Sent(String by, List<String> partOf, List<String> stoppedBy, boolean required) {}
+
+  /// Returns the names under which `cancel_parts` is recorded for a job.
+  List<String> runsOf(String job) {
+    return IntStream.rangeClosed(0, runs.getOrDefault(job, 0))
+        .mapToObj(run -> job + " run " + run)
+        .toList();
+  }
+
+  private Stream<String> stoppedBy(String job) {
+    Sent origin = sent.get(job);
+    return origin == null || detached.contains(job) ? Stream.empty() : origin.stoppedBy().stream();
+  }
 
   void followUp(String job, String by) {
-    sent.put(job, new Sent(by, List.of(), false));
+    sent.put(job, new Sent(by, List.of(), List.of(), false));
   }
 
   void part(String job, String parent, boolean required) {
     sent.put(
         job,
         new Sent(
-            parent, Stream.concat(Stream.of(parent), partOf(parent).stream()).toList(), required));
+            parent,
+            Stream.concat(Stream.of(parent), partOf(parent).stream()).toList(),
+            Stream.concat(Stream.of(parent, runsOf(parent).getLast()), stoppedBy(parent)).toList(),
+            required));
   }
 
   List<String> partOf(String job) {
@@ -54,7 +74,7 @@ final class CancelLedger {
 
   /// Whether the promise of a cancel applies to the job.
   boolean isStopped(String job) {
-    return cancelled.contains(job) || partOf(job).stream().anyMatch(arrived::contains);
+    return cancelled.contains(job) || stoppedBy(job).anyMatch(arrived::contains);
   }
 
   /// Records a problem if the job has done something that a cancelled job must not do.
@@ -66,7 +86,7 @@ final class CancelLedger {
   }
 
   void endedAsCancelled(String job) {
-    if (!requested.contains(job) && partOf(job).stream().noneMatch(requested::contains)) {
+    if (!requested.contains(job) && stoppedBy(job).noneMatch(requested::contains)) {
       problems.add(job + ": an independent job was cancelled");
     }
   }
@@ -75,6 +95,11 @@ final class CancelLedger {
     String job = ChainLedger.payload(row.content());
     Sent origin = sent.get(job);
     ItemChain.Send send = row.extra().chain().send();
+    if (row.head().isItem()
+        && died.contains(job)
+        && !List.of(CancelHistory.DEAD, CancelHistory.COPIES).contains(queue)) {
+      runs.merge(job, 1, Integer::sum);
+    }
     if (queue.equals(CancelHistory.COPIES)) {
       if (completedTooLate.contains(job)) {
         forbid(job, "was copied");

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.querator.storage.Seeds;
 import java.util.List;
 import java.util.function.Supplier;
+import java.util.stream.IntStream;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -27,6 +28,21 @@ final class CancelModelTest {
   @Test
   void stopsAFormerOwnerThatIsAskedToCancelARowOfItsSuccessor() {
     assertThat(run(-340237723079263856L, CancelDefect.NONE, "")).isEmpty();
+  }
+
+  @Test
+  void includesJobsThatAreRedrivenAfterTheirPartsWereCancelled() {
+    assertThat(
+            LongStream.range(0, 200)
+                .anyMatch(seed -> {
+                  CancelHistory history = new CancelHistory(seed, CancelDefect.NONE);
+                  IntStream.range(0, STEPS).forEach(_ -> history.step());
+                  return history.ledger.arrived.stream()
+                      .anyMatch(name ->
+                          name.contains(" run ")
+                              && history.ledger.runsOf(name.split(" ", 2)[0]).size() > 1);
+                }))
+        .isTrue();
   }
 
   @ParameterizedTest

@@ -136,7 +136,10 @@ final class CheckpointHistory {
     for (int step = 0; step < steps; step++) {
       switch (random.nextInt(16)) {
         case 0, 1, 2, 3 -> lease(2);
-        case 4 -> redrive();
+        case 4 -> {
+          jobs.rows().forEach(this::clearRejections);
+          redrive();
+        }
         case 5, 6 -> clock.advance(Duration.ofMillis(random.nextInt(2_500)));
         case 7 -> disturb();
         default -> {
@@ -195,6 +198,24 @@ final class CheckpointHistory {
         new JobCommand.Checkpoints<>(
             new CheckpointRequest.Signal(ItemId.of(jobs.key, row.head()), origin(row), signal)),
         outcome -> ledger(origin(row)).wrote(null, signal, false, outcome));
+  }
+
+  /// Unlike a node, this also tries jobs that are not dead, and steps that have later ones.
+  private void clearRejections(StoredItem row) {
+    List<CheckpointRecord> rejections =
+        ledgers.containsKey(origin(row)) ? ledger(origin(row)).rejections() : List.of();
+    if (rejections.isEmpty() || random.nextInt(4) == 0) {
+      return;
+    }
+    var attempts = new CheckpointRecord(Kind.STEP, "attempts", "value " + ++values, 0);
+    var clear =
+        new CheckpointRequest.ClearStep(
+            ItemId.of(jobs.key, row.head()), origin(row), rejections, List.of(attempts));
+    Outcome<Boolean> outcome = jobs.anyOwner(random).call(new JobCommand.Checkpoints<>(clear));
+    if (outcome.equals(new Outcome.Done<>(true))) {
+      assertThat(row.head().isKept()).as("only a dead job's step is cleared").isTrue();
+    }
+    ledger(origin(row)).cleared(clear, outcome);
   }
 
   /// Like a node, this resumes the jobs whose dead letters say that they had checkpoints.
@@ -293,7 +314,10 @@ final class CheckpointHistory {
           false);
       for (int step = pick(List.of(0, 1, 2, 3, 4, 18)); step > 0; step--) {
         write(
-            item, checkpoint(Kind.STEP, "" + step).with(new Round(loop, round, false)), step == 1);
+            item,
+            checkpoint(step == 3 ? Kind.REJECTED_STEP : Kind.STEP, "" + step)
+                .with(new Round(loop, round, false)),
+            step == 1);
       }
     }
   }

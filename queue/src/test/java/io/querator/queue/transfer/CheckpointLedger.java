@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.querator.queue.LeasedItem;
 import io.querator.queue.Outcome;
+import io.querator.queue.checkpoint.CheckpointRequest;
 import io.querator.queue.checkpoint.WriteResult;
 import io.querator.storage.state.checkpoint.CheckpointRecord;
 import io.querator.storage.state.checkpoint.Round;
@@ -12,6 +13,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /// What the workers and senders of one job in a [CheckpointHistory] have been told.
@@ -23,6 +25,7 @@ final class CheckpointLedger {
   @Nullable LeasedItem holder;
 
   int resumes;
+  int clearedSteps;
 
   private final Map<Name, CheckpointRecord> acknowledged = new HashMap<>();
 
@@ -95,6 +98,26 @@ final class CheckpointLedger {
       } else {
         assertThat(replace || earlier == null).as("the first write wins").isTrue();
       }
+    }
+  }
+
+  List<CheckpointRecord> rejections() {
+    return acknowledged.values().stream()
+        .filter(one -> one.kind() == CheckpointRecord.Kind.REJECTED_STEP)
+        .toList();
+  }
+
+  void cleared(CheckpointRequest.ClearStep clear, Outcome<Boolean> outcome) {
+    boolean isDone = outcome.equals(new Outcome.Done<>(true));
+    if (isDone || outcome instanceof Outcome.Unknown<Boolean>) {
+      Stream.concat(clear.rejections().stream(), clear.attempts().stream())
+          .map(Name::of)
+          .forEach(acknowledged::remove);
+      clear.attempts().forEach(one -> sent.add(one.value()));
+    }
+    if (isDone) {
+      clearedSteps++;
+      clear.rejections().forEach(one -> sent.remove(one.value()));
     }
   }
 

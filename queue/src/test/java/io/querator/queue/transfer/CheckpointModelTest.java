@@ -33,6 +33,16 @@ final class CheckpointModelTest {
         .isTrue();
   }
 
+  @Test
+  void includesResumedJobsWithClearedSteps() {
+    assertThat(
+            LongStream.range(0, 100)
+                .boxed()
+                .flatMap(seed -> run(seed, CheckpointDefect.NONE).stream())
+                .anyMatch(job -> job.resumes > 0 && job.clearedSteps > 0))
+        .isTrue();
+  }
+
   @ParameterizedTest
   @CsvSource({
     "INDEX_LOST,no acknowledged step runs again",

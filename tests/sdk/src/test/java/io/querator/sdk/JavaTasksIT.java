@@ -8,6 +8,7 @@ import io.querator.client.message.QueuePart;
 import io.querator.client.message.QueueRedriveRequest;
 import io.querator.client.message.Schedule;
 import io.querator.client.message.SchedulesListRequest;
+import io.querator.client.message.StorageItemsRunRequest;
 import io.querator.client.task.Job;
 import io.querator.client.task.JobState;
 import io.querator.client.task.Overlap;
@@ -138,6 +139,48 @@ final class JavaTasksIT {
           .hasMessageContaining("cron");
       assertThatThrownBy(worker::await).hasMessageContaining("cron");
       assertThat(worker.health()).isEqualTo(Health.STOPPING);
+    }
+  }
+
+  @Test
+  void stopsTheRunningPartBeforeTheUndo() throws Exception {
+    CompletableFuture<Void> started = new CompletableFuture<>();
+    CompletableFuture<Void> stopped = new CompletableFuture<>();
+    CompletableFuture<Boolean> stoppedFirst = new CompletableFuture<>();
+    var book = queue.task("book", Input.class, Integer.class);
+    Worker worker =
+        tasks
+            .worker()
+            .handle(
+                book,
+                _ -> {
+                  started.complete(null);
+                  try {
+                    return new CompletableFuture<Integer>().get();
+                  } finally {
+                    stopped.complete(null);
+                  }
+                })
+            .handle(
+                echo,
+                item ->
+                    item.gather(
+                        "bookings", List.of(book.item(new Input(1))), Integer.class, _ -> 0))
+            .onFailureFinal(
+                echo,
+                (failed, _) -> {
+                  failed.cancelParts();
+                  stoppedFirst.complete(stopped.isDone());
+                })
+            .build();
+    try (Worker _ = worker.start()) {
+      Job<Integer> job = tasks.enqueue(echo, new Input(1));
+      started.get(1, TimeUnit.MINUTES);
+
+      client.runItems(
+          StorageItemsRunRequest.newBuilder().setQueueName(job.queue()).addIds(job.id()).build());
+
+      assertThat(stoppedFirst.get(1, TimeUnit.MINUTES)).isTrue();
     }
   }
 

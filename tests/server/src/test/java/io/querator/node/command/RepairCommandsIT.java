@@ -3,11 +3,18 @@ package io.querator.node.command;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import io.querator.client.QueratorClient;
+import io.querator.client.work.Codec;
+import io.querator.client.work.Handler;
+import io.querator.client.work.Reject;
+import io.querator.client.work.Strictness;
+import io.querator.client.work.Worker;
 import io.querator.node.command.User.Ended;
 import io.querator.node.contract.SharedServer;
 import io.querator.node.contract.TestServer;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.junit.jupiter.api.Tag;
@@ -24,8 +31,10 @@ final class RepairCommandsIT {
   @TempDir private static Path home;
 
   private final User user;
+  private final TestServer server;
 
   RepairCommandsIT(TestServer server) {
+    this.server = server;
     user = User.of(server.uri(), home);
   }
 
@@ -90,6 +99,47 @@ final class RepairCommandsIT {
     await().atMost(User.PATIENCE).until(() -> user.ok("items segments").out().isEmpty());
     assertThat(user.ok("history videos -o json").each("state"))
         .containsExactlyInAnyOrder("completed", "cancelled");
+  }
+
+  @Test
+  void rerunsTheRejectedStepOfAJavaWorker() {
+    user.ok("queues put bills --keep 1h");
+    String id = produce("bills");
+    List<String> effects = new CopyOnWriteArrayList<>();
+    Handler<String> bill =
+        item -> {
+          item.once(
+              "charge",
+              () -> {
+                effects.add("charge");
+              });
+          item.once(
+              "invoice",
+              () -> {
+                effects.add("invoice");
+                if (effects.size() == 2) {
+                  throw new Reject("no VAT id", new IllegalStateException("422"));
+                }
+              });
+        };
+    try (QueratorClient client = server.client();
+        Worker _ =
+            Worker.builder(client, "bills")
+                .strict(Strictness.V0_6)
+                .handle(Codec.text(), bill)
+                .build()
+                .start()) {
+      user.awaitOut("--rerun-step", "explain bills " + id);
+      assertThat(user.ok("cancel bills --parts", id).err()).contains("stays dead");
+      assertThat(user.run("repair bills --rerun-step charge", id).with(1).err())
+          .contains("has succeeded");
+
+      assertThat(user.ok("repair bills --rerun-step invoice", id).err())
+          .contains("queued 1 job again");
+
+      user.ok("wait bills", id);
+    }
+    assertThat(effects).containsExactly("charge", "invoice", "invoice");
   }
 
   @Test

@@ -4,18 +4,28 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import io.querator.client.Call;
+import io.querator.client.QueratorClient;
 import io.querator.client.message.Outbox;
 import io.querator.client.message.OutboxHeldQueue;
 import io.querator.client.message.OutboxesListRequest;
+import io.querator.client.message.QueueCancelRequest;
 import io.querator.client.message.QueueExplainRequest;
 import io.querator.client.message.QueueLeaseItem;
 import io.querator.client.message.QueueLeaseResponse;
 import io.querator.client.message.QueuePauseRequest;
 import io.querator.client.message.QueueReason;
 import io.querator.client.message.QueueResumeRequest;
+import io.querator.client.message.QueueSignalRequest;
+import io.querator.client.message.QueueWaitRequest;
 import io.querator.client.message.QueuesOverviewRequest;
+import io.querator.client.message.QueuesPutRequest;
 import io.querator.client.message.Reply;
+import io.querator.client.message.StorageItemsFindRequest;
 import io.querator.client.message.StorageNotice;
+import io.querator.client.task.JobState;
+import io.querator.client.task.TaskQueue;
+import io.querator.client.task.Tasks;
+import io.querator.client.work.Strictness;
 import io.querator.node.contract.TestOutbox.Row;
 import io.querator.storage.StorageException;
 import io.querator.storage.database.Database;
@@ -75,6 +85,7 @@ abstract class OutboxContract {
         List.of(
             "--outboxes-0-queues=*-*,mail",
             "--outboxes-1-name=later",
+            "--outboxes-1-queues=queue-*",
             "--outboxes-1-table=" + LATER,
             "--http-produce-body-max=" + ROW_BYTES_MAX));
     server = TestServer.onStorages(flags);
@@ -175,6 +186,54 @@ abstract class OutboxContract {
     assertThat(takePayloads(queue, payloads.size())).isEqualTo(payloads);
     awaitDrained(queue);
     assertThat(queue.total()).isZero();
+  }
+
+  @Test
+  void aCallAfterTheOutboxSeesEveryCommittedRow() {
+    try (QueratorClient client = server.client()) {
+      seesCommittedRows(client, application);
+    }
+  }
+
+  static void seesCommittedRows(QueratorClient client, TestOutbox application) {
+    String queue = "aliased-" + UUID.randomUUID();
+    client.putQueue(QueuesPutRequest.newBuilder().setQueueName(queue).setKeep("1h").build());
+    var wait =
+        QueueWaitRequest.newBuilder()
+            .setQueueName(queue)
+            .setAlias("a")
+            .setAfterOutbox(true)
+            .build();
+
+    try (TestOutbox.Transaction late = application.begin(OutboxName.DEFAULT)) {
+      late.insert(List.of(Row.of(queue, "", "{'alias': 'a'}").withKind("lowest id")));
+      application.commit(Row.of(queue, "", "{'alias': 'a'}"));
+      var cancel =
+          QueueCancelRequest.newBuilder().setQueueName(queue).setAlias("a").setAfterOutbox(true);
+      assertThat(client.cancel(cancel.build()).getItems(0).getState()).isEqualTo("cancelled");
+      late.commit();
+    }
+    assertThat(client.waitFor(wait).getItem().getKind()).isEqualTo("lowest id");
+
+    application.commit(Row.of(queue, "", "{'alias': 'b'}"));
+    var signal =
+        QueueSignalRequest.newBuilder()
+            .setQueueName(queue)
+            .setAlias("b")
+            .setName("go")
+            .setAfterOutbox(true);
+    assertThat(client.signal(signal.build()).getCreated()).isTrue();
+
+    application.commit(Row.of(queue, "", "{'alias': 'b'}").withKind("newest"));
+    var find =
+        StorageItemsFindRequest.newBuilder().setQueueName(queue).setAlias("b").setAfterOutbox(true);
+    assertThat(client.findItem(find.build()).getItem().getKind()).isEqualTo("newest");
+
+    application.commit(Row.of(queue, "", "{'alias': 'c'}").withKind("order"));
+    record Order() {}
+    var order = TaskQueue.named(queue).task("order", Order.class);
+    assertThat(Tasks.strict(client, Strictness.V0_6).jobByAlias(order, "c").cancel().state())
+        .isEqualTo(JobState.CANCELLED);
   }
 
   @Test

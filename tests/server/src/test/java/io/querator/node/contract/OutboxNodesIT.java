@@ -7,6 +7,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import io.querator.client.Call;
+import io.querator.client.QueratorClient;
 import io.querator.client.message.ClusterNodeRequest;
 import io.querator.client.message.NamespaceInfo;
 import io.querator.client.message.Quota;
@@ -67,6 +68,25 @@ final class OutboxNodesIT {
 
       assertThat(takePayloads(queue, 1)).containsExactly("third");
       assertThat(status(owner.api(), "default").getNode()).isEqualTo("a");
+    }
+  }
+
+  @Test
+  void aNodeWithoutPartitionsOrDrainerServesTheCallsAboutJobs() {
+    String seeds = "--cluster-seeds=b=127.0.0.1:" + TestPorts.reserve();
+    try (SqlTestOutbox application = newApplication();
+        TestServer owner = node("b", seeds, application);
+        TestServer other = node("a", seeds, application);
+        QueratorClient client = other.client()) {
+      Reply _ = owner.api().ok(Call.CLUSTER_DRAIN, ClusterNodeRequest.newBuilder().setNode("a"));
+      ChainCalls chains = new ChainCalls(client);
+      var calls =
+          new CheckpointCalls(
+              chains, chains.queue(put -> put.setKeep("1h").setRequestedPartitions(3)));
+
+      OutboxContract.seesCommittedRows(client, application);
+      DeadJobsIT.rerunsAStep(calls);
+      DeadJobsIT.cancelsParts(calls);
     }
   }
 
