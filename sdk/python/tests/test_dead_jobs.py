@@ -13,8 +13,8 @@ from querator.testing import FakeQueue, Simulation
 
 
 @pytest.fixture
-def tasks(make_tasks):
-    return make_tasks(strict="0.6", retry_delay=0.001)
+def tasks(make_tasks, client):
+    return Tasks(make_tasks(retry_delay=0.001).queue, client=client, strict="0.6")
 
 
 @pytest.mark.parametrize("name", ["invoice", "x" * 250])
@@ -141,7 +141,11 @@ def test_a_handle_of_0_6_waits_for_the_outbox_where_the_nodes_can(strict, is_old
     order.using(alias="a").enqueue()
     job = order.job(alias="a")
 
-    for use in job.status, lambda: job.signal("go"), job.cancel, lambda: pytest.raises(Dead, job.result):
+    def result():
+        with pytest.raises(Dead):
+            job.result()
+
+    for use in job.status, lambda: job.signal("go"), job.cancel, result:
         fake.waited.clear()
         use()
         assert fake.waited[0] == (strict == "0.6")

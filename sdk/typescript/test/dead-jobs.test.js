@@ -50,21 +50,22 @@ onNode("the undo waits for a running part, and no other part starts", async ({ t
 });
 
 strictTest("cancelParts cancels a delayed part", async ({ tasks, serve, result }) => {
-  const trip = tasks.task("trip");
-  const part = trip.item({}, { delayMs: 3_600_000, alias: "part" });
+  const [trip, book, effects] = [tasks.task("trip"), tasks.task("book"), []];
+  const part = book.item({}, { delayMs: 3_600_000 });
   serve(
     trip.handler((_, item) => item.gather("bookings", [part], { timeoutMs: 1000 })),
+    book.handler(() => effects.push("booked")),
     trip.onFailure(async (failed) => {
-      await until(async () => (await trip.job({ alias: "part" }).phase()) === "delayed");
       await failed.cancelParts();
+      effects.push("undone");
     }),
   );
   const job = await trip.enqueue({});
 
-  await assert.rejects(result(job), /timed out/);
-  await result(trip.job((await job.status()).handlerJob));
+  await assert.rejects(result(job), /in time/);
 
-  assert.equal(await trip.job({ alias: "part" }).phase(), "cancelled");
+  await until(() => effects.length > 0);
+  assert.deepEqual(effects, ["undone"]);
 });
 
 onNode("a task's own limit reports the expired lease", async ({ client, tasks, serve, result }) => {

@@ -439,7 +439,6 @@ calls:
       completed: {"state":"completed","item":{"id":"38j2WTwJsQKcKBGiDlBIgMHJnMc","origin":"38j2WTwJsQKcKBGiDlBIgMHJnMb","attempts":1,"result":"12 pages"},"seen":"5f0c1b7e9a3d2c48"}
     errors:
       - $ref: '#/components/x-messages/transport'
-      - 400 after_outbox cannot be used; a node of the cluster is too old
       - 400 after_outbox is invalid; it needs 'alias', because an outbox row has no id yet
       - 454 the job may still be in an outbox; <text>, see `querator doctor`
       - $ref: '#/components/x-messages/queueName'
@@ -469,9 +468,7 @@ calls:
       done: {"items":[{"id":"38j2WTwJsQKcKBGiDlBIgMHJnMb","state":"cancelled"}]}
     errors:
       - $ref: '#/components/x-messages/transport'
-      - 400 cancel_parts cannot be used; a node of the cluster is too old
-      - 400 queue keeps nothing; set keep on '<q>'
-      - 400 after_outbox cannot be used; a node of the cluster is too old
+      - 400 cancel_parts is invalid; set keep on '<q>'
       - 400 after_outbox is invalid; it needs 'alias', because an outbox row has no id yet
       - 454 the job may still be in an outbox; <text>, see `querator doctor`
       - $ref: '#/components/x-messages/queueName'
@@ -566,7 +563,6 @@ calls:
       done: {"name":"approval","value":"true","created":true,"signal":true}
     errors:
       - $ref: '#/components/x-messages/transport'
-      - 400 after_outbox cannot be used; a node of the cluster is too old
       - 400 after_outbox is invalid; it needs 'alias', because an outbox row has no id yet
       - 454 the job may still be in an outbox; <text>, see `querator doctor`
       - $ref: '#/components/x-messages/queueName'
@@ -710,7 +706,6 @@ calls:
       begun: {"redrive":{"dead_queue":"email-dead","id":"0b4e6a70-5a2f-4f0c-9c5e-3a1f6d1c2b7a","error":"timeout","came_before":"2026-03-01T08:00:00Z","rate":50,"started_at":"2026-03-01T08:00:00Z"}}
     errors:
       - $ref: '#/components/x-messages/transport'
-      - 400 rerun_step cannot be used; a node of the cluster is too old
       - 400 rerun_step is invalid; <text>
       - $ref: '#/components/x-messages/queueName'
       - 400 to is invalid; cannot contain a NUL character
@@ -1377,7 +1372,6 @@ calls:
       retried: {"partition":2,"state":"waiting","item":{"id":"38j2WTwJsQKcKBGiDlBIgMHJnMc","lease_deadline":"0001-01-01T00:00:00Z","expire_deadline":"2036-03-02T08:00:00Z","created_at":"2036-03-01T08:00:00Z","attempts":1,"kind":"welcome-email","payload":"e30=","origin":"38j2WTwJsQKcKBGiDlBIgMHJnMb"}}
     errors:
       - $ref: '#/components/x-messages/transport'
-      - 400 after_outbox cannot be used; a node of the cluster is too old
       - 400 after_outbox is invalid; it needs 'alias', because an outbox row has no id yet
       - 454 the job may still be in an outbox; <text>, see `querator doctor`
       - $ref: '#/components/x-messages/queueName'

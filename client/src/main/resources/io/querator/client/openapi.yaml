@@ -705,6 +705,8 @@ paths:
         '500': {$ref: '#/components/responses/InternalError'}
       x-messages:
         - $ref: '#/components/x-messages/transport'
+        - 400 after_outbox is invalid; it needs 'alias', because an outbox row has no id yet
+        - 454 the job may still be in an outbox; <text>, see `querator doctor`
         - $ref: '#/components/x-messages/queueName'
         - 400 split, parts and wait cannot be used; a node of the cluster is too old
         - '400 invalid storage id; ''<id>'': <ksuid text>'
@@ -763,6 +765,9 @@ paths:
         '500': {$ref: '#/components/responses/InternalError'}
       x-messages:
         - $ref: '#/components/x-messages/transport'
+        - 400 cancel_parts is invalid; set keep on '<q>'
+        - 400 after_outbox is invalid; it needs 'alias', because an outbox row has no id yet
+        - 454 the job may still be in an outbox; <text>, see `querator doctor`
         - $ref: '#/components/x-messages/queueName'
         - 400 queue.cancel cannot be used; a node of the cluster is too old
         - 400 ids is invalid; give either 'ids' or 'alias'
@@ -948,6 +953,8 @@ paths:
         '500': {$ref: '#/components/responses/InternalError'}
       x-messages:
         - $ref: '#/components/x-messages/transport'
+        - 400 after_outbox is invalid; it needs 'alias', because an outbox row has no id yet
+        - 454 the job may still be in an outbox; <text>, see `querator doctor`
         - $ref: '#/components/x-messages/queueName'
         - 400 queue.signal cannot be used; a node of the cluster is too old
         - '400 request timeout is invalid; <go text> - expected format: 900ms, 5m or 15m'
@@ -1280,6 +1287,7 @@ paths:
         '500': {$ref: '#/components/responses/InternalError'}
       x-messages:
         - $ref: '#/components/x-messages/transport'
+        - 400 rerun_step is invalid; <text>
         - $ref: '#/components/x-messages/queueName'
         - 400 to is invalid; cannot contain a NUL character
         - 400 to is invalid; '<q>' is the dead queue itself
@@ -2753,6 +2761,8 @@ paths:
         '500': {$ref: '#/components/responses/InternalError'}
       x-messages:
         - $ref: '#/components/x-messages/transport'
+        - 400 after_outbox is invalid; it needs 'alias', because an outbox row has no id yet
+        - 454 the job may still be in an outbox; <text>, see `querator doctor`
         - $ref: '#/components/x-messages/queueName'
         - '400 invalid storage id; ''<id>'': <ksuid text>'
         - '400 request timeout is invalid; <go text> - expected format: 900ms, 5m or 15m'

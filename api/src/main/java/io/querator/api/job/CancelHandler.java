@@ -8,7 +8,6 @@ import io.querator.api.Refusals;
 import io.querator.api.ReplyException;
 import io.querator.api.RequestContext;
 import io.querator.api.field.Deadlines;
-import io.querator.api.field.KeepFields;
 import io.querator.api.field.RequestTimeout;
 import io.querator.api.field.Texts;
 import io.querator.api.item.ItemSearches;
@@ -48,8 +47,8 @@ public record CancelHandler(NodeService service, AfterOutbox afterOutbox)
     ServedQueue queue = new QueueLookup(service).find(request.getQueueName(), context.access());
     Texts.checkSize("reason", request.getReason(), REASON_BYTES_MAX);
     checkIds(request, context.listed());
-    if (request.getCancelParts()) {
-      KeepFields.checkKeeps(queue.name(), queue.settings().keeping());
+    if (request.getCancelParts() && !queue.settings().keeping().keeps()) {
+      throw Refusals.invalid("cancel_parts is invalid; set keep on '" + queue.name() + "'");
     }
     if (request.getAfterOutbox()) {
       afterOutbox.await(

@@ -271,6 +271,7 @@ class OpenApiTest {
                 Map.entry("QueueSplitRequest.memo", Limits.MEMO_BYTES_MAX),
                 Map.entry("Subscription.to", Limits.QUEUE_NAME_BYTES_MAX),
                 Map.entry("Subscription.name", Limits.QUEUE_NAME_BYTES_MAX),
+                Map.entry("QueueRedriveRequest.rerun_step", 256),
                 Map.entry("QueuePartsRequest.limit", 1_000),
                 Map.entry("QueueCancelRequest.ids", Cancellation.IDS_MAX),
                 Map.entry("QueueCheckpointBatchRequest.items", Limits.CHECKPOINT_BATCH_MAX),
