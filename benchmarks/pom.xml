@@ -16,6 +16,11 @@
       <groupId>io.querator</groupId>
       <artifactId>querator-client</artifactId>
     </dependency>
+    <dependency>
+      <groupId>io.querator</groupId>
+      <artifactId>querator-spring-boot-starter</artifactId>
+      <version>${project.version}</version>
+    </dependency>
     <!-- For the embedded PostgreSQL, and the store in memory. -->
     <dependency>
       <groupId>io.querator</groupId>

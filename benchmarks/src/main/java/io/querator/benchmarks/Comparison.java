@@ -141,6 +141,9 @@ final class Comparison implements AutoCloseable {
       }
       add(workers == null ? json.withJavaCalls() : json.withJobs(workers, false));
       add(workers == null ? json.withJavaGathering() : json.withJobs(workers, true));
+      if (workers != null) {
+        add(json.withSpring(workers));
+      }
     } catch (UnavailableException e) {
       throw new IOException(e.getMessage(), e);
     }

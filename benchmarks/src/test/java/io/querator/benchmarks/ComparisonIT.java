@@ -84,7 +84,7 @@ final class ComparisonIT {
 
     assertThat(result.rounds())
         .extracting(Round::side)
-        .containsExactly("Querator", "Querator, prefetch", "db-scheduler");
+        .containsExactly("Querator", "Querator, prefetch", "Querator, Spring", "db-scheduler");
     assertMeasured(result);
     assertThat(directory).isEmptyDirectory();
   }

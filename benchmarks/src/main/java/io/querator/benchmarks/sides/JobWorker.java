@@ -7,6 +7,7 @@ import java.util.concurrent.TimeoutException;
 enum JobWorker {
   QUERATOR,
   QUERATOR_PREFETCHING,
+  QUERATOR_SPRING,
   RABBITMQ,
   DB_SCHEDULER,
   JOBRUNR;
@@ -28,6 +29,7 @@ enum JobWorker {
     return switch (this) {
       case QUERATOR -> JavaJobsSide.work(address, concurrency, 0, handler);
       case QUERATOR_PREFETCHING -> JavaJobsSide.work(address, concurrency, PREFETCH, handler);
+      case QUERATOR_SPRING -> SpringJobsSide.work(address, concurrency, handler);
       case RABBITMQ -> RabbitMqSide.work(address, concurrency, handler);
       case DB_SCHEDULER -> DbSchedulerSide.work(address, concurrency, handler);
       case JOBRUNR -> JobRunrSide.work(address, concurrency, handler);

@@ -149,6 +149,11 @@ public final class QueratorSide implements Side {
     return new JavaJobsSide(server, node, workers, prefetching);
   }
 
+  /// Like [#withJobs], through the Spring Boot starter.
+  public Side withSpring(WorkerProcess workers) {
+    return new SpringJobsSide(server, node, workers);
+  }
+
   /// The same node under a load for flow control, in the place of this side.
   public Side under(FlowWork flow) {
     return new FlowSide(flow, server, node, this);
