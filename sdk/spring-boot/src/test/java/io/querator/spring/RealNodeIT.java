@@ -29,6 +29,9 @@ import org.springframework.context.ApplicationEventPublisher;
 import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.context.event.EventListener;
 import org.springframework.jdbc.core.JdbcTemplate;
+import org.springframework.transaction.support.TransactionSynchronization;
+import org.springframework.transaction.support.TransactionSynchronizationManager;
+import org.springframework.transaction.support.TransactionTemplate;
 
 /// Applications with a real node. The [Shop] starts and takes purchases before that node does.
 final class RealNodeIT {
@@ -92,6 +95,23 @@ final class RealNodeIT {
     assertThatThrownBy(
             () -> jobs.byAlias(Shop.Refund.class, "refund").result(Duration.ofMinutes(1)))
         .hasMessageContaining("move the transaction into the step");
+  }
+
+  @Test
+  void theOutboxRefusesAJobAfterHibernateHasCommitted() {
+    var callback =
+        new TransactionSynchronization() {
+          @Override
+          public void afterCommit() {
+            shop.getBean(Jobs.class).enqueue(Shop.Receipt.of(1));
+          }
+        };
+    TransactionTemplate transaction = shop.getBean(TransactionTemplate.class);
+
+    assertThatThrownBy(() ->
+            transaction.executeWithoutResult(
+                _ -> TransactionSynchronizationManager.registerSynchronization(callback)))
+        .hasMessageContaining("enqueue before the commit");
   }
 
   record Ping(int number) {}
