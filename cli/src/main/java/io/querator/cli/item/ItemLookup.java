@@ -2,25 +2,28 @@ package io.querator.cli.item;
 
 import io.querator.cli.ExitStatus;
 import io.querator.cli.shell.CommandFailure;
+import io.querator.cli.shell.Output;
+import io.querator.client.Call;
 import io.querator.client.QueratorClient;
 import io.querator.client.QueratorException;
 import io.querator.client.message.QueueItem;
 import io.querator.client.message.StorageItemsFindRequest;
-import io.querator.client.release.AfterOutbox;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Supplier;
 
 /// Finds items by their current id, their origin or their alias.
 public record ItemLookup(QueratorClient client, String queue) {
   /// @return empty if the queue has no such item
   public Optional<QueueItem> find(String id) {
-    return find(StorageItemsFindRequest.newBuilder().setId(id), id);
+    var request = StorageItemsFindRequest.newBuilder().setQueueName(queue).setId(id);
+    return find(id, () -> client.findItem(request.build()));
   }
 
-  private Optional<QueueItem> find(StorageItemsFindRequest.Builder request, String name) {
+  private static Optional<QueueItem> find(String name, Supplier<QueueItem> call) {
     try {
-      return Optional.of(client.findItem(request.setQueueName(queue).build()));
+      return Optional.of(call.get());
     } catch (QueratorException e) {
       if (String.valueOf(e.getMessage()).contains("'" + name + "' does not exist")) {
         return Optional.empty();
@@ -30,16 +33,17 @@ public record ItemLookup(QueratorClient client, String queue) {
   }
 
   /// @throws CommandFailure if no item has the alias
-  String originOf(String alias) {
-    return AfterOutbox.call(
-            true,
-            after ->
-                find(
-                    StorageItemsFindRequest.newBuilder().setAlias(alias).setAfterOutbox(after),
-                    alias))
-        .map(found -> found.getItem().getOrigin())
-        .orElseThrow(() ->
-            new CommandFailure(ExitStatus.FAILED, queue + " has no item with the alias " + alias));
+  String originOf(String alias, Output output) {
+    AliasCalls calls = new AliasCalls(client, output);
+    var request = StorageItemsFindRequest.newBuilder().setQueueName(queue).setAlias(alias);
+    Supplier<QueueItem> call =
+        () -> calls.send(Call.STORAGE_ITEMS_FIND, after -> request.setAfterOutbox(after).build());
+    Optional<QueueItem> found = find(alias, call);
+    if (found.isEmpty()) {
+      calls.requireOutboxChecked();
+      throw new CommandFailure(ExitStatus.FAILED, queue + " has no item with the alias " + alias);
+    }
+    return found.get().getItem().getOrigin();
   }
 
   /// @throws CommandFailure with all the ids for which the queue has no item

@@ -9,8 +9,8 @@ import io.querator.cli.shell.CommandFailure;
 import io.querator.cli.shell.Json;
 import io.querator.cli.shell.Output;
 import io.querator.cli.shell.Shell;
+import io.querator.client.Call;
 import io.querator.client.message.QueueWaitRequest;
-import io.querator.client.release.AfterOutbox;
 import io.querator.client.work.Results;
 import java.time.Duration;
 import java.util.concurrent.TimeoutException;
@@ -62,11 +62,13 @@ public final class WaitCommand extends NodeCommand {
     if (id == null) {
       // Until the item has left the outbox, its alias may name an earlier item.
       var request = QueueWaitRequest.newBuilder().setQueueName(queue).setAlias(alias.text());
-      var _ =
-          AfterOutbox.call(true, after -> client().waitFor(request.setAfterOutbox(after).build()));
+      AliasCalls calls = new AliasCalls(client(), output());
+      long begun = System.nanoTime();
+      var _ = calls.send(Call.QUEUE_WAIT, after -> request.setAfterOutbox(after).build());
+      Duration left = limit.minusNanos(System.nanoTime() - begun);
       print(
           Json.object().put("alias", alias.text()),
-          await(results.byAlias(), alias.text(), limit, output()),
+          await(results.byAlias(), alias.text(), left, output()),
           output());
     } else {
       print(Json.object().put("id", id), await(results, id, limit, output()), output());

@@ -2,15 +2,16 @@ package io.querator.cli.job;
 
 import io.querator.cli.ExitStatus;
 import io.querator.cli.connection.NodeCommand;
+import io.querator.cli.item.AliasCalls;
 import io.querator.cli.item.AliasOption;
 import io.querator.cli.shell.Column;
 import io.querator.cli.shell.Json;
 import io.querator.cli.shell.Listing;
 import io.querator.cli.shell.Shell;
+import io.querator.client.Call;
 import io.querator.client.message.QueueCancelRequest;
 import io.querator.client.message.QueueCancelResponse;
 import io.querator.client.message.QueueCancelledItem;
-import io.querator.client.release.AfterOutbox;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
@@ -83,6 +84,17 @@ public final class CancelCommand extends NodeCommand {
     return ExitStatus.of(cancelled, listing.rows());
   }
 
+  private QueueCancelResponse byAlias(QueueCancelRequest request) {
+    AliasCalls calls = new AliasCalls(client(), output());
+    QueueCancelResponse response =
+        calls.send(Call.QUEUE_CANCEL, after -> request.toBuilder().setAfterOutbox(after).build());
+    String state = response.getItems(0).getState();
+    if (state.equals("gone") || state.equals("completed") || (state.equals("dead") && !parts)) {
+      calls.requireOutboxChecked();
+    }
+    return response;
+  }
+
   private void cancel(List<String> batch, Listing<QueueCancelledItem> listing) {
     QueueCancelRequest request =
         QueueCancelRequest.newBuilder()
@@ -92,10 +104,7 @@ public final class CancelCommand extends NodeCommand {
             .setReason(reason)
             .setCancelParts(parts)
             .build();
-    QueueCancelResponse response =
-        AfterOutbox.call(
-            alias.isGiven(),
-            after -> client().cancel(request.toBuilder().setAfterOutbox(after).build()));
+    QueueCancelResponse response = alias.isGiven() ? byAlias(request) : client().cancel(request);
     listing.add(response.getItemsList());
     skippedQueues.addAll(response.getSkippedQueuesList());
     for (QueueCancelledItem job : response.getItemsList()) {

@@ -2,14 +2,15 @@ package io.querator.cli.job;
 
 import io.querator.cli.ExitStatus;
 import io.querator.cli.connection.NodeCommand;
+import io.querator.cli.item.AliasCalls;
 import io.querator.cli.item.AliasOption;
 import io.querator.cli.shell.Json;
 import io.querator.cli.shell.Shell;
 import io.querator.cli.shell.Words;
 import io.querator.cli.text.UsageException;
+import io.querator.client.Call;
 import io.querator.client.message.Checkpoint;
 import io.querator.client.message.QueueSignalRequest;
-import io.querator.client.release.AfterOutbox;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
@@ -53,9 +54,10 @@ public final class SignalCommand extends NodeCommand {
     QueueSignalRequest request = request();
     warnUnlessJson(request.getValue());
     Checkpoint stored =
-        AfterOutbox.call(
-            alias.isGiven(),
-            after -> client().signal(request.toBuilder().setAfterOutbox(after).build()));
+        alias.isGiven()
+            ? new AliasCalls(client(), output())
+                .send(Call.QUEUE_SIGNAL, after -> request.toBuilder().setAfterOutbox(after).build())
+            : client().signal(request);
     String signal = "the signal '" + request.getName() + "'";
     if (stored.getTimedOut()) {
       output()

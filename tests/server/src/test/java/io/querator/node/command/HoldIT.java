@@ -3,6 +3,7 @@ package io.querator.node.command;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import io.querator.node.command.User.Running;
 import io.querator.node.contract.TestReceiver;
 import io.querator.node.contract.TestServer;
 import io.querator.storage.TestPostgres;
@@ -54,6 +55,29 @@ final class HoldIT {
           .untilAsserted(() -> assertThat(hasRun(user)).containsOnly(true));
       assertThat(receiver.bodies()).containsExactly("paid");
       assertThat(user.run("doctor").out()).contains("outbox").doesNotContain("on hold");
+    }
+  }
+
+  @Test
+  void findsJobsByAliasWhileTheOutboxIsHeld(@TempDir Path home) throws Exception {
+    execute(OutboxDdl.POSTGRES.text(OutboxName.parse(OutboxName.DEFAULT)));
+    try (TestServer held = start(printedFlags())) {
+      User user = User.of(held.uri(), home);
+      user.ok("queues put mails --keep 1h");
+      user.ok("produce mails x --alias wanted");
+      user.ok("produce mails x --alias unwanted");
+
+      try (Running explain = user.start("explain mails --alias wanted");
+          Running signal = user.start("signal mails --alias wanted go");
+          Running waiting = user.start("wait mails --alias unwanted");
+          Running cancel = user.start("cancel mails --alias unwanted");
+          Running missing = user.start("cancel mails --alias missing")) {
+        assertThat(explain.end().with(0).err()).contains("warning: an outbox");
+        assertThat(signal.end().with(0).err()).contains("warning: an outbox");
+        assertThat(cancel.end().with(0).out()).contains("cancelled");
+        assertThat(waiting.end().with(1).err()).contains("was cancelled");
+        assertThat(missing.end().with(5).out()).doesNotContain("gone");
+      }
     }
   }
 
