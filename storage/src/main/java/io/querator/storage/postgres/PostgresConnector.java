@@ -1,6 +1,5 @@
 package io.querator.storage.postgres;
 
-import io.querator.storage.postgres.check.ReadOnlySetting;
 import io.querator.storage.sql.Connector;
 import io.querator.storage.sql.Hosts;
 import io.querator.storage.sql.SqlLogins;
@@ -83,17 +82,7 @@ final class PostgresConnector implements Connector {
     if (connection == null) {
       throw new SQLException("the driver does not accept " + url.jdbc(host), "08001");
     }
-    try {
-      if (ReadOnlySetting.isBypassed(connection)) {
-        throw new SQLException(
-            "default_transaction_read_only is on for the server or the database, and nodes do not use an override of it",
-            PostgresErrors.READ_ONLY);
-      }
-      connection.setNetworkTimeout(Runnable::run, socketTimeoutMillis);
-      return connection;
-    } catch (SQLException e) {
-      connection.close();
-      throw e;
-    }
+    connection.setNetworkTimeout(Runnable::run, socketTimeoutMillis);
+    return connection;
   }
 }

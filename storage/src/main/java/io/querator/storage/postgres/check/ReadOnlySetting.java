@@ -36,42 +36,6 @@ public final class ReadOnlySetting {
             problem + ", as during a switchover; the url must lead to a writable primary", null);
   }
 
-  /// Whether this session can write only because it overrides its database or its server. The
-  /// server's own value is visible only to a role that may read `pg_file_settings`.
-  public static boolean isBypassed(Connection connection) throws SQLException {
-    String isOverridden =
-        """
-        SELECT setting = 'off' AND NOT pg_is_in_recovery()
-          AND source IN ('global', 'database', 'user', 'database user')
-        FROM pg_settings WHERE name = 'default_transaction_read_only'
-        """;
-    String isOnForDatabase =
-        """
-        SELECT option_value::boolean FROM pg_db_role_setting, pg_options_to_table(setconfig)
-        WHERE setrole = 0 AND option_name = 'default_transaction_read_only'
-          AND setdatabase IN (0, (SELECT oid FROM pg_database WHERE datname = current_database()))
-        """;
-    String mayReadFiles =
-        """
-        SELECT has_table_privilege('pg_file_settings', 'SELECT')
-          AND has_function_privilege('pg_show_all_file_settings()', 'EXECUTE')
-        """;
-    String isOnForServer =
-        """
-        SELECT setting::boolean FROM (
-          SELECT setting FROM pg_file_settings
-          WHERE lower(name) = 'default_transaction_read_only' AND error IS NULL
-          ORDER BY seqno DESC LIMIT 1) AS latest
-        """;
-    return isTrue(connection, isOverridden)
-        && (isTrue(connection, isOnForDatabase)
-            || (isTrue(connection, mayReadFiles) && isTrue(connection, isOnForServer)));
-  }
-
-  private static boolean isTrue(Connection connection, String sql) throws SQLException {
-    return Query.of(sql).list(connection, row -> row.getBoolean(1)).contains(true);
-  }
-
   /// Returns a risk if the role or the database turns the setting off, which hides the server's
   /// value from the node's sessions.
   public static Optional<SetupRisk> override(Connection connection) throws SQLException {
@@ -94,7 +58,7 @@ public final class ReadOnlySetting {
         new SetupRisk(
             "read_only_overridden",
             "The nodes' role or database overrides default_transaction_read_only. In a switchover,"
-                + " nodes may continue to write to the old primary, and those items would be lost.",
+                + " nodes would continue to write to the old primary, and those items would be lost.",
             "Run `" + String.join("; ", resets) + "`, and then restart the nodes one at a time."));
   }
 }

@@ -244,38 +244,15 @@ final class PostgresSetupIT {
   }
 
   @Test
-  void waitsForAReadOnlyDatabaseDespiteAnOverride() throws SQLException {
+  void opensWithTheOverrideThatEarlierVersionsAdvised() throws SQLException {
     String role = role();
     execute("ALTER ROLE " + role + " SET default_transaction_read_only = off");
     execute(
         "ALTER DATABASE %s SET default_transaction_read_only = on"
             .formatted(execute("SELECT current_database()")));
 
-    assertThatThrownBy(() -> open(as(role, true)))
-        .isInstanceOf(StorageException.Unavailable.class)
-        .hasMessageContaining("switchover");
-  }
-
-  @Test
-  void stopsOnAReadOnlyServerDespiteAnOverride() throws SQLException {
-    try (var server = TestPostgres.ownServer()) {
-      database = server.database();
-      String role = role();
-      execute("GRANT SELECT ON pg_file_settings TO " + role);
-      execute("GRANT EXECUTE ON FUNCTION pg_show_all_file_settings TO " + role);
-      execute("ALTER ROLE " + role + " SET default_transaction_read_only = off");
-      try (PostgresPartitionStore running = open(as(role, true))) {
-        execute("ALTER SYSTEM SET default_transaction_read_only = on");
-        execute("SELECT pg_reload_conf()");
-        execute(
-            "SELECT pg_terminate_backend(pid, 30000) FROM pg_stat_activity WHERE usename = '%s'"
-                .formatted(role));
-
-        assertThatThrownBy(running::databaseTime).isInstanceOf(StorageException.Unavailable.class);
-        assertThatThrownBy(() -> open(as(role, true)))
-            .isInstanceOf(StorageException.Unavailable.class)
-            .hasMessageContaining("switchover");
-      }
+    try (PostgresPartitionStore store = open(as(role, true))) {
+      assertThat(store.setupRisks().toString()).contains("read_only_overridden");
     }
   }
 
