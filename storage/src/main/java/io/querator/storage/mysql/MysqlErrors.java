@@ -19,7 +19,6 @@ final class MysqlErrors implements SqlErrors {
 
   static final int PACKET_TOO_LARGE = 1153;
   static final int ACCESS_DENIED = 1045;
-  static final int READ_ONLY_TRANSACTION = 1792;
 
   /// `ER_DUP_ENTRY`.
   static final int DUPLICATE = 1062;
@@ -43,7 +42,7 @@ final class MysqlErrors implements SqlErrors {
   private static final Set<Integer> DATA =
       Set.of(1048, 1062, 1118, 1264, 1265, 1292, 1300, 1366, 1406, 1411, 1690, 3140, 3141, 4025);
 
-  private static final Set<Integer> READ_ONLY = Set.of(1290, READ_ONLY_TRANSACTION, 1836);
+  private static final Set<Integer> READ_ONLY = Set.of(1290, 1792, 1836);
   private static final Set<Integer> NO_TABLE = Set.of(1051, 1146);
 
   /// Errors about the account, its privileges, the database or the host. MySQL sometimes returns

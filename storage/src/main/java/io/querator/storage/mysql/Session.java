@@ -57,23 +57,10 @@ record Session(int lockSeconds, int readSeconds, int idleSeconds) {
             .collect(Collectors.joining(", ", "SET SESSION ", ""));
     try (Statement statement = connection.createStatement()) {
       statement.execute(
-          "SET SESSION TRANSACTION ISOLATION LEVEL READ COMMITTED; "
+          "SET SESSION TRANSACTION ISOLATION LEVEL READ COMMITTED, READ WRITE; "
               + settings
               + "; "
               + MysqlServer.SET_IDENTITY);
-    }
-    requireReadWrite(connection);
-  }
-
-  /// A switchover may keep writers off the old primary with `transaction_read_only`, so a session
-  /// must not override it. The session is refused, because it would stay read-only for good.
-  private static void requireReadWrite(Connection connection) throws SQLException {
-    // MariaDB has only the second name before 11.1.
-    String sql =
-        "SHOW SESSION VARIABLES WHERE Variable_name IN ('transaction_read_only', 'tx_read_only')";
-    if (Query.of(sql).list(connection, row -> row.getString(2)).contains("ON")) {
-      throw new SQLException(
-          "transaction_read_only is on", "25006", MysqlErrors.READ_ONLY_TRANSACTION);
     }
   }
 

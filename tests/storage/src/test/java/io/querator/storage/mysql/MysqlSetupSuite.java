@@ -222,16 +222,13 @@ abstract class MysqlSetupSuite {
   }
 
   @Test
-  void waitsForAServerWhoseTransactionsAreReadOnly() throws SQLException {
+  void opensOnAServerWhoseTransactionsAreReadOnlyByDefault() throws SQLException {
     execute("SET GLOBAL TRANSACTION READ ONLY");
     try {
-      assertThatThrownBy(this::open)
-          .isInstanceOf(StorageException.Unavailable.class)
-          .hasMessageContaining("transaction_read_only is on");
+      open().close();
     } finally {
       execute("SET GLOBAL TRANSACTION READ WRITE");
     }
-    open().close();
   }
 
   private boolean isWritable() throws SQLException {
