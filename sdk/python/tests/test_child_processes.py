@@ -342,6 +342,12 @@ def unused_tasks():
     return tasks
 
 
+@pytest.mark.parametrize(("flags", "seconds"), [("", None), ("--start-timeout 5", 5)])
+def test_an_import_has_a_time_limit_only_on_request(flags, seconds):
+    worker = load_worker([f"{__name__}:unused_tasks", "--processes", "1", *flags.split()])
+    assert worker._plan.processes.start_seconds == seconds
+
+
 @pytest.mark.parametrize(
     ("flags", "message"),
     [

@@ -16,7 +16,6 @@ from ._worker import Worker
 _UNITS = {"b": 1, "kb": 10**3, "mb": 10**6, "gb": 10**9, "kib": 2**10, "mib": 2**20, "gib": 2**30}
 _MEMORY_BYTES_MIN = 10**7
 _PREFETCH_PER_PROCESS = 64
-_START_SECONDS = 600
 
 
 def add_flags(parser: argparse.ArgumentParser) -> None:
@@ -39,7 +38,7 @@ def add_flags(parser: argparse.ArgumentParser) -> None:
         "--start-timeout",
         type=float,
         metavar="SECONDS",
-        help=f"replace a process that takes longer to import the application (default: {_START_SECONDS})",
+        help="replace a process that takes longer to import the application (default: no limit)",
     )
     add("--health", metavar="[HOST:]PORT", help="serve /health/live and /health/ready")
 
@@ -56,7 +55,7 @@ def apply_flags(worker: Worker, flags: Mapping[str, Any], loader: str, *argument
     if count is not None:
         _require_valid(count, jobs, flags["concurrency"])
         memory_bytes = None if memory is None else _bytes(str(memory))
-        start_seconds = _START_SECONDS if timeout is None else positive_seconds("--start-timeout", timeout)
+        start_seconds = None if timeout is None else positive_seconds("--start-timeout", timeout)
         processes = ProcessPlan(loader, arguments, jobs, memory_bytes, start_seconds)
         plan = replace(plan, concurrency=count, processes=processes)
     elif jobs is not None or memory is not None:

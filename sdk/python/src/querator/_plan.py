@@ -18,7 +18,7 @@ class ProcessPlan:
     """The loader's arguments, which must be JSON."""
     jobs_max: int | None
     memory_bytes_max: int | None
-    start_seconds: float
+    start_seconds: float | None
 
 
 @dataclass(frozen=True)

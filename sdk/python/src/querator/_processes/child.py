@@ -44,8 +44,9 @@ class Child:
 
     async def live(self) -> Exit:
         """Starts the process, and returns when nothing is left of it."""
-        seconds = self._plan.start_seconds
-        self._kill_after(seconds, f"it did not import the application within --start-timeout ({seconds:g} s)")
+        if seconds := self._plan.start_seconds:
+            reason = f"it did not import the application within --start-timeout ({seconds:g} s)"
+            self._kill_after(seconds, reason)
         try:
             ended = await self._process.run(self._plan)
         except OSError as error:

@@ -31,7 +31,7 @@ class ProcessPool:
     ) -> None:
         assert plan.processes
         self._plan = plan
-        self._retry_seconds = min(_RETRY_SECONDS, plan.processes.start_seconds)
+        self._retry_seconds = min(_RETRY_SECONDS, plan.processes.start_seconds or _RETRY_SECONDS)
         self._limits = limits
         self._spawn = spawn
         self._on_ready = on_ready
@@ -135,4 +135,5 @@ class ProcessPool:
         """It does not kill the child, because loading a large model can take this long."""
         if not child.has_started:
             self._can_start = False
-            log_error("a child process is still importing the application", seconds=_SLOW_START_SECONDS)
+            message = "a child process is still importing the application; --start-timeout limits this"
+            log_error(message, seconds=_SLOW_START_SECONDS)
