@@ -7,6 +7,7 @@ import signal
 import socket
 import subprocess
 import sys
+import uuid
 from contextlib import contextmanager, suppress
 from pathlib import Path
 
@@ -274,6 +275,25 @@ def test_a_killed_job_leaves_no_shared_memory_or_semaphore(app, cause):
             worker.wait()
             until(lambda: not app.processes())
     assert [each for each in files if each.exists()] == []
+
+
+@pytest.mark.parametrize("crashes", [True, pytest.param(False, marks=pytest.mark.long)])
+def test_shared_memory_outlives_a_child_that_only_attached_to_it(app, crashes):
+    kept, removed = (Path("/dev/shm", f"querator-{uuid.uuid4()}") for _ in range(2))
+    try:
+        kept.write_text("model")
+        removed.write_text("input")
+        job = app.enqueue("attach_memory", kept=kept.name, removed=removed.name, crashes=crashes)
+        with app.worker("--processes 1"):
+            if crashes:
+                assert "SIGKILL" in error_of(job)
+            else:
+                job.result(60)
+        assert (kept.exists(), removed.exists()) == (True, False)
+        assert "KeyError" not in app.log()
+    finally:
+        kept.unlink(missing_ok=True)
+        removed.unlink(missing_ok=True)
 
 
 def test_children_start_and_report_crashes_without_a_writable_temporary_directory(app):

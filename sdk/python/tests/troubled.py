@@ -80,6 +80,14 @@ def share_memory() -> None:
 
 
 @tasks.task
+def attach_memory(kept: str, removed: str, crashes: bool) -> None:
+    SharedMemory(kept).close()
+    SharedMemory(removed).unlink()
+    if crashes:
+        os.kill(os.getpid(), signal.SIGKILL)
+
+
+@tasks.task
 def flush_slowly() -> None:
     atexit.register(hold_the_gil)
 

@@ -34,7 +34,8 @@ def main(worker: int, command: list[str]) -> None:
     threading.Thread(target=_await_order, args=(worker, child), daemon=True).start()
     while (ended := os.wait())[0] != child:
         pass
-    if sys.platform == "linux" and os.path.exists("/proc/self"):
+    # After a regular exit, a finished job may have left its shared memory to another process.
+    if ended[1] != 0 and sys.platform == "linux" and os.path.exists("/proc/self"):
         kill(-child, signal.SIGSTOP)  # SIGKILL would also end the resource trackers.
     else:
         kill(-child)

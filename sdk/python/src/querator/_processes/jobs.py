@@ -32,6 +32,7 @@ from .._signals import stopped_by_signals
 from .._threads import CallingThread, LoopThread
 from .._worker import Worker
 from .messages import JOB_NUMBER, encode, read_error, write_result
+from .shared_memory import track_only_created_segments
 
 _PROGRESS_SECONDS = 0.25
 _PORT_ADVICE = "Each child imports the application; open ports only `if not querator.in_child_process()`."
@@ -47,6 +48,7 @@ def main(setup: Json) -> None:
         sys.stdout.reconfigure(line_buffering=True)
     faulthandler.enable(crash_file)
     faulthandler.register(signal.SIGUSR2, crash_file, chain=True)
+    track_only_created_segments()
     plan = ProcessPlan(**setup["plan"])
     try:
         worker = pkgutil.resolve_name(plan.loader)(*plan.arguments)
@@ -113,7 +115,7 @@ class Jobs:
 
     def on_exit(self) -> None:
         """Exits normally, so that `atexit` functions can flush traces and error reports."""
-        sys.exit()
+        sys.exit(1 if self._cancel else 0)  # After a failure, the guard lets the resource tracker clean up.
 
     def _read(self, source: socket.socket) -> None:
         source.setblocking(True)
