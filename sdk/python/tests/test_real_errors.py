@@ -14,7 +14,7 @@ import httpx
 import pytest
 from support import from_guide
 
-from querator import Done, Reject, Worker, current_item
+from querator import Done, Reject, RetryLater, Worker, current_item
 from querator._error_text import without_credentials
 from querator.testing import Simulation, run_item
 
@@ -246,9 +246,21 @@ def test_credentials_are_masked_as_in_the_other_sdks():
 
 
 @pytest.mark.parametrize("call", [with_requests, with_httpx])
-@pytest.mark.parametrize(("strict", "attempts"), [(True, None), ("0.6", None), ("0.6", 2)])
-def test_the_credentials_in_an_errors_text_are_masked(bank, call, strict, attempts, caplog):
+@pytest.mark.parametrize("attempts", [None, 2])
+def test_the_credentials_in_an_errors_text_are_masked(bank, call, attempts, caplog):
     url = bank.replace("//", f"//ada:{TOKEN}@") + f"/pay?api_key={TOKEN}&order=7"
-    _, stored = run(lambda item: item.once("charge", lambda: call(url), attempts=attempts), strict=strict)
+    _, stored = run(lambda item: item.once("charge", lambda: call(url), attempts=attempts), strict="0.6")
     assert "/pay?api_key=***&order=7" in stored
     assert TOKEN not in stored + caplog.text
+
+
+@pytest.mark.parametrize("kind", [ValueError, Reject, functools.partial(RetryLater, 1)])
+@pytest.mark.parametrize("strict", [False, True, "0.6"])
+def test_only_strictness_0_6_masks(kind, strict, caplog):
+    def handle(item):
+        raise kind("page_token=" + TOKEN)
+
+    _, stored = run(handle, strict=strict)
+    kept, absent = ("***", TOKEN) if strict == "0.6" else (TOKEN, "***")
+    assert f"page_token={kept}" in stored
+    assert absent not in stored + caplog.text

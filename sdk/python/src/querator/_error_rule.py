@@ -55,4 +55,5 @@ class ErrorRule(Protocol):
 def after_last_attempt(call: StepCall, name: str, error: Exception, count: int) -> Rejected:
     warn_of(call.item, "a step failed in its last attempt, and is rejected", error, step=name)
     used = "1 attempt" if count == 1 else f"{count} attempts"
-    return Rejected(f"the step {name!r} failed after {used}: {storable_text(describe(error))}")
+    text = describe(error, masked=call.attempt.policy.since_0_6)
+    return Rejected(f"the step {name!r} failed after {used}: {storable_text(text)}")

@@ -52,10 +52,10 @@ class Result:
     context: Context | None = None
     """The context variables of a handler that has failed."""
 
-    def fail(self, error: BaseException) -> None:
+    def fail(self, error: BaseException, item: Item[Any]) -> None:
         self.raised.append(error)
         self.context = copy_context()
-        self.verdict = verdict_of(error)
+        self.verdict = verdict_of(error, masked=item._attempt.policy.since_0_6)
 
     def accept(self, returned: object, raised: BaseException | None, item: Item[Any]) -> None:
         """Encodes the ending that a step has set, or else a `Done` or `Split` that the handler returned.
@@ -197,7 +197,7 @@ class Handlers:
                     raised = finish(conclude(item, raised, blocking=True))
                 result.accept(returned, raised, item)
         except BaseException as error:  # Even sys.exit() in a handler only fails its item.
-            result.fail(error)
+            result.fail(error, item)
         running_item.reset(token)
         return result
 
@@ -217,7 +217,7 @@ class Handlers:
                     raised = await conclude(item, raised, blocking=False)
                 result.accept(returned, raised, item)
         except BaseException as error:
-            result.fail(error)
+            result.fail(error, item)
         with suppress(ValueError):  # The garbage collector closes an abandoned handler in another context.
             running_item.reset(token)
         return result

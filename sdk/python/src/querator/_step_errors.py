@@ -148,7 +148,7 @@ def _described(failed: _FailedStep, stray: Json | None = None) -> Json:
     return {
         **({STRAY: stray} if stray else {}),
         "count": earlier.get("count", 0),
-        "error": storable_text(describe(failed.error)),
+        "error": storable_text(describe(failed.error, masked=True)),
         "failure": write_failure(failed.failure),
     }
 

@@ -129,7 +129,8 @@ class Telemetry:
                     labels["error.type"] = type(error).__name__
                     span.set_attribute("error.type", labels["error.type"])
                     span.set_status(api.trace.StatusCode.ERROR)
-                    span.record_exception(error, _masked_attributes(error))
+                    masked = item is not None and item._attempt.policy.since_0_6
+                    span.record_exception(error, _masked_attributes(error) if masked else None)
                 raise
             finally:
                 (api.processing if kind == "process" else api.calling).record(

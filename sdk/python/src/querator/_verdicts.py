@@ -1,7 +1,7 @@
 """What a handler can decide about its item."""
 
 from collections.abc import Iterable
-from dataclasses import dataclass, field
+from dataclasses import dataclass, field, replace
 from typing import TYPE_CHECKING, Literal
 
 from ._durations import Duration, seconds
@@ -103,21 +103,22 @@ class Counts:
 
 def error_text(verdict: Verdict) -> str:
     """The error as a node stores it. That of a retry includes the traceback."""
-    text = without_credentials(verdict.error).encode(errors="replace")
+    text = verdict.error.encode(errors="replace")
     if verdict.action == "retry" and verdict.cause is not None:
         text += stack_trace(verdict.cause, _ERROR_BYTES_MAX - len(text)).encode(errors="replace")
     return text[:_ERROR_BYTES_MAX].decode(errors="ignore").replace("\0", " ")
 
 
-def verdict_of(raised: BaseException) -> Verdict:
+def verdict_of(raised: BaseException, masked: bool = False) -> Verdict:
     """Never raises. An exception group whose members all ask for the same action gets that action."""
     try:
-        return _requested(raised)
+        verdict = _requested(raised, masked)
     except BaseException:  # Any attribute of an exception can be a property that raises.
-        return Verdict("retry", error=f"{type(raised).__name__}: {safe_str(raised)}", cause=raised)
+        verdict = Verdict("retry", error=f"{type(raised).__name__}: {safe_str(raised)}", cause=raised)
+    return replace(verdict, error=without_credentials(verdict.error)) if masked else verdict
 
 
-def _requested(raised: BaseException) -> Verdict:
+def _requested(raised: BaseException, masked: bool) -> Verdict:
     leaves = leaves_of(raised)
     delay = max(_delay(each) for each in leaves)
     if all(isinstance(each, RetryLater) for each in leaves):
@@ -126,7 +127,7 @@ def _requested(raised: BaseException) -> Verdict:
         return Verdict("release", delay or None, raised.reason if isinstance(raised, Unreadable) else "")
     if all(isinstance(each, Reject) for each in leaves):
         return Verdict("reject", error=_joined(leaves), cause=raised)
-    return Verdict("retry", error=describe(raised), cause=raised)
+    return Verdict("retry", error=describe(raised, masked), cause=raised)
 
 
 def _delay(error: BaseException) -> float:

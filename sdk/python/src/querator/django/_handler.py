@@ -82,13 +82,13 @@ class TaskHandler:
             if _is_interrupted(item, error):
                 self._finished(result(TaskResultStatus.READY))
                 raise
-            history.fail(error, item.data)
+            history.fail(error, item.data, masked=policy.since_0_6)
             _store(item, history)
             if not has_run and self._is_retried(item, error):
                 self._finished(result(TaskResultStatus.READY))
                 raise
             self._finished(result(TaskResultStatus.FAILED, finished_at=now()))
-            reason = error_text(verdict_of(error))
+            reason = error_text(verdict_of(error, masked=policy.since_0_6))
             rejection = stored_rejection(reason) if has_run else Reject(reason)
             rejection._logged = True
             raise rejection from error
