@@ -1,3 +1,4 @@
+import { maskFor, type Mask } from "./credentials.js";
 import { noteUseOfResults, runAsCurrent, type CurrentJob } from "./current-job.js";
 import { keepsNothing, QueratorError } from "./errors.js";
 import { UndecodablePayload, type Router } from "./handlers.js";
@@ -74,6 +75,10 @@ export class Attempt implements CurrentJob {
     return this.#steps.workflow.context;
   }
 
+  get mask(): Mask {
+    return maskFor(this.router.rulesOf(this.router.find(this.item)).strict);
+  }
+
   /** Resolves to what the handler has returned, or to the `Split` with which the job waits. */
   async run(): Promise<unknown> {
     if (this.#keeps) noteUseOfResults();
@@ -140,7 +145,7 @@ export class Attempt implements CurrentJob {
 
   /** Applies the task's own rules for retries. */
   verdictOf(thrown: unknown): Verdict {
-    const verdict = verdictOf(thrown);
+    const verdict = verdictOf(thrown, this.mask);
     const route = this.router.find(this.item);
     // A failed write, or an error of a step with attempts of its own, is always retried.
     if ("cause" in verdict && !this.#steps.hasHaltedWith(thrown) && route?.retries?.(thrown) === false)

@@ -98,7 +98,7 @@ export class LocalExecutor implements Executor {
     try {
       const returned = await observe(
         settings.url,
-        { queue: item.queue, type: "process", parent, links: [item.headers], item },
+        { queue: item.queue, type: "process", parent, links: [item.headers], item, mask: attempt.mask },
         (own) => {
           trace = own;
           return attempt.run();

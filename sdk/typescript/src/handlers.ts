@@ -132,7 +132,12 @@ export class Router {
 
   describe(): RouteInfo[] {
     return [...this.#routes].flatMap(([queue, byKind]) =>
-      Array.from(byKind, ([kind, { limits }]) => ({ queue, kind, limits })),
+      Array.from(byKind, ([kind, route]) => ({
+        queue,
+        kind,
+        limits: route.limits,
+        strict: this.rulesOf(route).strict,
+      })),
     );
   }
 

@@ -1,3 +1,4 @@
+import type { Strictness } from "./strictness.js";
 import type { Verdict } from "./verdicts.js";
 
 const DOUBLINGS_MAX = 64;
@@ -21,12 +22,13 @@ export interface RouteInfo {
   queue?: string;
   kind: string;
   limits?: Limits;
+  strict?: Strictness;
 }
 
-/** The limits of the handler that `Router.find` would choose. */
-export function limitsOf(routes: readonly RouteInfo[], queue: string, kind = ""): Limits | undefined {
+/** The handler that `Router.find` would choose. */
+export function routeOf(routes: readonly RouteInfo[], queue: string, kind = ""): RouteInfo | undefined {
   const find = (name: string, scope?: string) => routes.find((each) => each.kind === name && each.queue === scope);
-  return (find(kind, queue) ?? find(kind) ?? find("*", queue) ?? find("*"))?.limits;
+  return find(kind, queue) ?? find(kind) ?? find("*", queue) ?? find("*");
 }
 
 /** The last failed attempt of a task rejects its job, and earlier ones follow the task's back-off. */

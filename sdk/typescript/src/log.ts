@@ -39,7 +39,11 @@ export function logTo(logger: Logger, queues: readonly string[]): Log {
       else logger[level](message, values);
     } catch (failure) {
       // A logger can fail on an error that it cannot print. That must not end the worker.
-      console[level](message, { ...others, error: describe(error), loggerFailure: describe(failure) });
+      console[level](message, {
+        ...others,
+        error: describe(error, withoutCredentials),
+        loggerFailure: describe(failure, withoutCredentials),
+      });
     }
   };
 }
@@ -65,5 +69,5 @@ function printable(thrown: unknown, seen = new Set<unknown>()): unknown {
     error.stack = stack && withoutCredentials(stack);
     return Object.defineProperty(error, "name", { value: name, writable: true, configurable: true });
   });
-  return copy ?? describe(thrown);
+  return copy ?? describe(thrown, withoutCredentials);
 }

@@ -1,6 +1,6 @@
 import { Buffer } from "node:buffer";
 import { inspect, types } from "node:util";
-import { withoutCredentials } from "./credentials.js";
+import { unmasked, type Mask } from "./credentials.js";
 import type { Done, Split } from "./outputs.js";
 import { checkedMs } from "./time.js";
 
@@ -121,17 +121,17 @@ export interface Counts {
 }
 
 /** Never throws, whatever the handler threw. */
-export function verdictOf(thrown: unknown): Verdict {
-  return attempt(() => requested(thrown)) ?? { action: "retry", error: describe(thrown), cause: thrown };
+export function verdictOf(thrown: unknown, mask = unmasked): Verdict {
+  return attempt(() => requested(thrown, mask)) ?? { action: "retry", error: describe(thrown, mask), cause: thrown };
 }
 
-function requested(thrown: unknown): Verdict | undefined {
+function requested(thrown: unknown, mask: Mask): Verdict | undefined {
   if (thrown instanceof RetryLater)
-    return { action: "retry", delayMs: delayOf(thrown), error: withoutCredentials(String(thrown.message)) };
+    return { action: "retry", delayMs: delayOf(thrown), error: mask(String(thrown.message)) };
   if (thrown instanceof GiveBack) return { action: "release", delayMs: delayOf(thrown) };
-  if (thrown instanceof Reject) return { action: "reject", error: withNested(String(thrown.message), thrown) };
+  if (thrown instanceof Reject) return { action: "reject", error: withNested(String(thrown.message), thrown, mask) };
   const members = membersOf(thrown);
-  return members.length === 1 ? requested(members[0]) : undefined;
+  return members.length === 1 ? requested(members[0], mask) : undefined;
 }
 
 /** A subclass may have replaced the delay that the constructor has checked. */
@@ -140,8 +140,8 @@ function delayOf({ delayMs }: { delayMs?: number }): number | undefined {
 }
 
 /** The text of an error, followed by those of its causes and of the members of an `AggregateError`. Never throws. */
-export function describe(thrown: unknown): string {
-  return withNested(ownText(thrown), thrown);
+export function describe(thrown: unknown, mask = unmasked): string {
+  return withNested(ownText(thrown), thrown, mask);
 }
 
 /**
@@ -175,7 +175,7 @@ function frames(error: unknown, isCause: boolean, bytesMax: number): string {
   return kept && heading + kept;
 }
 
-function withNested(text: string, outermost: unknown): string {
+function withNested(text: string, outermost: unknown, mask: Mask): string {
   const texts = [text];
   const seen = new Set([outermost]);
   for (const error of seen) {
@@ -186,8 +186,8 @@ function withNested(text: string, outermost: unknown): string {
       if (!text.endsWith(innerText)) texts.push(innerText);
     }
   }
-  if (texts.length === 1) return withoutCredentials(text);
-  return texts.map((each) => withoutCredentials(each).slice(0, OUTER_CHARACTERS_MAX)).join("; caused by ");
+  if (texts.length === 1) return mask(text);
+  return texts.map((each) => mask(each).slice(0, OUTER_CHARACTERS_MAX)).join("; caused by ");
 }
 
 /** `error` and `suppressed` are those of a `SuppressedError`, which `using` throws. */

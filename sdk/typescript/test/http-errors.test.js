@@ -4,7 +4,7 @@ import { readFileSync } from "node:fs";
 import { test } from "node:test";
 import { format } from "node:util";
 import axios from "axios";
-import { Reject } from "querator";
+import { Reject, RetryLater } from "querator";
 import { runItem } from "querator/testing";
 import { listen, nodeTest, processWarnings, recorder, until } from "./support.js";
 import { deployable } from "./worlds.js";
@@ -18,7 +18,13 @@ async function declining(t) {
   return { url, charge: () => axios.post(url, { card: TOKEN }, { headers, proxy: false }) };
 }
 
-nodeTest("neither the console nor the node gets a request's credentials", async ({ client, newQueue, start, t }) => {
+nodeTest("neither the console nor the node gets a request's credentials", (context) => assertNoCredentials(context));
+
+nodeTest("with strictness 0.6, they do not get those that an error quotes either", (context) =>
+  assertNoCredentials(context, "0.6"),
+);
+
+async function assertNoCredentials({ client, newQueue, start, t }, strict) {
   const { url, charge } = await declining(t);
   const [error, lines] = [await charge().catch((thrown) => thrown), []];
   const forms = [
@@ -28,24 +34,32 @@ nodeTest("neither the console nor the node gets a request's credentials", async 
     new Reject("declined", { cause: error.response }),
     { failed: [error] },
     error.response,
-    await fetch(url.replace("//", `//ada:${TOKEN}@`)).catch((thrown) => thrown),
-    await fetch(url, { headers: { authorization: `Bearer ${TOKEN}\n1` } }).catch((thrown) => thrown),
     await fetch(url, { headers }),
   ];
+  if (strict) {
+    forms.push(
+      await fetch(url.replace("//", `//ada:${TOKEN}@`)).catch((thrown) => thrown),
+      await fetch(url, { headers: { authorization: `Bearer ${TOKEN}\n1` } }).catch((thrown) => thrown),
+    );
+  }
   for (const level of ["warn", "error"]) t.mock.method(console, level, (...values) => lines.push(format(...values)));
   const queue = await newQueue({ keepMs: 600_000, maxAttempts: 1, deadQueue: "" });
   const jobs = await client.produceAll(
     queue,
     forms.map((_, payload) => ({ payload })),
   );
-  start((item) => item.once("charge", () => Promise.reject(forms[item.payload])), { queues: queue, logger: undefined });
+  start((item) => item.once("charge", () => Promise.reject(forms[item.payload])), {
+    queues: queue,
+    logger: undefined,
+    strict,
+  });
   await until(() => lines.filter((line) => /failed permanently/.test(line)).length === forms.length);
 
   for (const { id } of jobs) lines.push((await client.status(queue, id)).error);
   assert.doesNotMatch(lines.join(), new RegExp(TOKEN));
   assert.match(lines.join(), /\[cause\]: .*Request failed with status code 402\n +at /);
   assert.ok(lines.every((line) => line.split("\n").length < 60));
-});
+}
 
 nodeTest("a custom logger gets the original error", async ({ client, queue, start, t }) => {
   const [{ charge }, logger] = [await declining(t), recorder()];
@@ -72,9 +86,22 @@ async function failureOf(work, options) {
 test("the credentials in an error's text are masked as in the other SDKs", async () => {
   const { masked, unchanged } = JSON.parse(readFileSync(new URL("../../../tests/credentials.json", import.meta.url)));
   for (const [text, stored] of [...masked, ...unchanged.map((each) => [each, each])]) {
-    assert.equal((await runItem(() => Promise.reject(new Error(text)), 1)).error, `Error: ${stored}`);
+    assert.equal(
+      (await runItem(() => Promise.reject(new Error(text)), 1, { strict: "0.6" })).error,
+      `Error: ${stored}`,
+    );
   }
   assert.equal((await failureOf(() => Promise.reject(new Error(headers.authorization)))).message, "Bearer ***");
+});
+
+test("only strictness 0.6 masks the stored error", async () => {
+  const text = "page_token=abc";
+  for (const strict of [false, true, "0.6"]) {
+    for (const thrown of [new Error(text), new Reject(text), new RetryLater(1000, text)]) {
+      const { error } = await runItem(() => Promise.reject(thrown), 1, { strict });
+      assert.ok(error.endsWith(strict === "0.6" ? "page_token=***" : text), error);
+    }
+  }
 });
 
 test("a Reject describes the error of Axios", async (t) => {

@@ -1,5 +1,5 @@
 import type { CancelReason } from "../items.js";
-import { limited, limitsOf } from "../limits.js";
+import { limited, routeOf } from "../limits.js";
 import { aboutJob } from "../log.js";
 import { atMost, deferred } from "../time.js";
 import type { Lease } from "./leases.js";
@@ -94,7 +94,7 @@ export class Runs {
 
   /** The result of an attempt that has failed although its handler threw nothing. */
   failure({ queue, item }: Lease, error: string): Result {
-    const limits = limitsOf(this.plan.routes, queue, item.kind);
+    const limits = routeOf(this.plan.routes, queue, item.kind)?.limits;
     return { verdict: limited({ action: "retry", error }, item.attempts ?? 1, limits) };
   }
 

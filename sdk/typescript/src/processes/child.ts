@@ -2,9 +2,10 @@ import { fork, type ChildProcess } from "node:child_process";
 import { randomUUID } from "node:crypto";
 import type { Socket } from "node:net";
 import { fileURLToPath } from "node:url";
+import { maskFor } from "../credentials.js";
 import { NOT_STARTED, type Ending, type WorkerLinks } from "../execution.js";
 import type { CancelReason } from "../items.js";
-import { limited, limitsOf, type RouteInfo } from "../limits.js";
+import { limited, routeOf, type RouteInfo } from "../limits.js";
 import { aboutJob, type Log } from "../log.js";
 import type { Start } from "../loop/protocol.js";
 import { STACK_WAIT_MS } from "../main-stack.js";
@@ -235,9 +236,11 @@ export class Child {
     // The work loop decides what happens to a job that it has interrupted.
     if (interrupted) return { result: { ...NOT_STARTED.result, stack: stackTraces ? this.#evidence.stack : "" } };
     const thrown = this.#exitError("the job's process");
-    const details = thrown.cause === undefined ? "" : withStackTrace(`\n${describe(thrown.cause)}`, thrown.cause);
+    const route = routeOf(this.routes!, queue, item.kind);
+    const mask = maskFor(route?.strict);
+    const details = thrown.cause === undefined ? "" : withStackTrace(`\n${describe(thrown.cause, mask)}`, thrown.cause);
     const error = thrown.message + (stackTraces ? details : details.split("\n", 2).join("\n"));
-    const verdict = limited({ action: "retry", error }, item.attempts ?? 1, limitsOf(this.routes!, queue, item.kind));
+    const verdict = limited({ action: "retry", error }, item.attempts ?? 1, route?.limits);
     return { result: { verdict }, failure: { thrown, text: thrown.message, requested: false } };
   }
 

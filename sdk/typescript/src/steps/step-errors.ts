@@ -111,7 +111,11 @@ export class StepErrors implements ErrorRules {
   #recordOf(call: StepCall, thrown: unknown): AttemptsRecord {
     const { records, links } = this.context;
     const count = records.value<AttemptsRecord>(attemptsAddress(call).name)?.count ?? 0;
-    return { count, error: shortened(describe(thrown)), failure: failureOf(thrown, links.rules.failureBody) };
+    return {
+      count,
+      error: shortened(describe(thrown, withoutCredentials)),
+      failure: failureOf(thrown, links.rules.failureBody),
+    };
   }
 
   #write(call: StepCall, record: AttemptsRecord): Promise<unknown> {
