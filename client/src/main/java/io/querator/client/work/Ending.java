@@ -44,19 +44,23 @@ public record Ending(Kind kind, String error, @Nullable Duration delay) {
   }
 
   /// Returns the outcome for an exception that a handler has thrown.
-  static Ending of(Throwable thrown) {
+  static Ending of(Throwable thrown, TaskRules rules) {
     return thrown instanceof Verdict verdict
-        ? verdict.ending().masked()
-        : retried(Throwables.describe(thrown));
+        ? verdict.ending().masked(rules)
+        : retried(Throwables.describe(thrown, rules::mask));
   }
 
-  private Ending masked() {
-    return new Ending(kind, Credentials.mask(error), delay);
+  private Ending masked(TaskRules rules) {
+    return new Ending(kind, rules.mask(error), delay);
+  }
+
+  static Ending withStackTrace(Throwable thrown) {
+    return withStackTrace(thrown, TaskRules.NONE);
   }
 
   /// Like [#of], with the stack trace of a failure after the first line of its error.
-  static Ending withStackTrace(Throwable thrown) {
-    Ending ending = of(thrown);
+  static Ending withStackTrace(Throwable thrown, TaskRules rules) {
+    Ending ending = of(thrown, rules);
     int room = Limits.ITEM_ERROR_BYTES_MAX - Text.utf8Bytes(ending.error);
     return thrown instanceof Verdict
         ? ending

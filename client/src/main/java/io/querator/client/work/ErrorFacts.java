@@ -32,17 +32,17 @@ final class ErrorFacts {
 
   private ErrorFacts() {}
 
-  static StepFailure of(Throwable thrown, boolean withBody) {
+  static StepFailure of(Throwable thrown, TaskRules rules) {
     Throwable error = Throwables.unwrap(Throwables.normalize(thrown));
     List<Throwable> chain = Throwables.causes(error).limit(CAUSES_MAX).toList();
     String body = first(chain, BODY, ErrorFacts::asText);
     String code = first(chain, CODE, ErrorFacts::asText);
     return new StepFailure(
         Ending.storable(error.getClass().getSimpleName(), NAME_BYTES_MAX),
-        Ending.storable(message(error, body), MESSAGE_BYTES_MAX),
+        Ending.storable(rules.mask(message(error, body)), MESSAGE_BYTES_MAX),
         first(chain, STATUS, ErrorFacts::asStatus),
         code == null ? null : Ending.storable(code, NAME_BYTES_MAX),
-        body == null || !withBody ? null : Ending.storable(body, BODY_BYTES_MAX));
+        body == null || !rules.failureBody() ? null : Ending.storable(body, BODY_BYTES_MAX));
   }
 
   private static String message(Throwable error, @Nullable String body) {
@@ -50,8 +50,7 @@ final class ErrorFacts {
     // Spring quotes the response at the end of its message.
     int quote = body == null ? -1 : text.indexOf(": \"");
     String own = quote < 0 ? text : text.substring(0, quote);
-    return Credentials.mask(
-        QUERY.matcher(USER_INFO.matcher(own).replaceAll("://")).replaceAll("$1"));
+    return QUERY.matcher(USER_INFO.matcher(own).replaceAll("://")).replaceAll("$1");
   }
 
   /// Reads a number, or an object such as Spring's `HttpStatus`, as an HTTP status.

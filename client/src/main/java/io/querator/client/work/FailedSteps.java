@@ -24,10 +24,10 @@ record FailedSteps(Attempt attempt, Records records) {
   }
 
   StepFailure describe(Throwable error) {
-    return ErrorFacts.of(error, attempt.rules.failureBody());
+    return ErrorFacts.of(error, attempt.rules);
   }
 
-  static String exhausted(Step<?> step, int count, Throwable error) {
+  String exhausted(Step<?> step, int count, Throwable error) {
     return Ending.retried(
             "%s failed after %s attempt%s: %s"
                 .formatted(step, count, count == 1 ? "" : "s", text(error)))
@@ -52,9 +52,9 @@ record FailedSteps(Attempt attempt, Records records) {
   }
 
   Checkpoint storeRejection(Step<?> step, Reject reject) {
-    String reason = (attempt.rules.since06() ? Ending.of(reject) : reject.ending()).error();
+    String reason = Ending.of(reject, attempt.rules).error();
     reject
-        .failure(attempt.rules.failureBody())
+        .failure(attempt.rules)
         .ifPresent(failure ->
             records.write(request(step), new Tally(count(step), reason, failure, reason, null)));
     return storeOutcome(step, reason);
@@ -91,7 +91,7 @@ record FailedSteps(Attempt attempt, Records records) {
     return Records.fit("querator:attempts:", step.name());
   }
 
-  private static String text(Throwable error) {
-    return Ending.retried(Throwables.describe(error)).error();
+  private String text(Throwable error) {
+    return Ending.retried(Throwables.describe(error, attempt.rules::mask)).error();
   }
 }

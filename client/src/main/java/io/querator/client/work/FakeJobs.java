@@ -104,7 +104,7 @@ final class FakeJobs {
       ProduceChecks.check(item.outputs());
       return Ending.COMPLETED;
     } catch (Exception | Attempt.Unwind e) {
-      return Ending.of(Throwables.normalize(e));
+      return Ending.of(Throwables.normalize(e), item.attempt().rules);
     }
   }
 

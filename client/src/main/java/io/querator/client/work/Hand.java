@@ -206,9 +206,12 @@ final class Hand {
     if (thrown != null && !(thrown instanceof Verdict) && cancellation.isEmpty()) {
       Log.handlerFailed(held.item, thrown);
     }
-    process.end(thrown instanceof GiveBack || thrown instanceof RetryLater ? null : thrown);
+    TaskRules rules = held.item.attempt().rules;
+    process.end(thrown instanceof GiveBack || thrown instanceof RetryLater ? null : thrown, rules);
     Ending ending =
-        cancellation.map(this::after).orElse(thrown == null ? Ending.COMPLETED : endingOf(thrown));
+        cancellation
+            .map(this::after)
+            .orElse(thrown == null ? Ending.COMPLETED : endingOf(thrown, rules));
     Throwable failure = thrown;
     return () -> {
       held.thrown = failure;
@@ -216,8 +219,8 @@ final class Hand {
     };
   }
 
-  private Ending endingOf(Throwable thrown) {
-    return settings.stackTraces() ? Ending.withStackTrace(thrown) : Ending.of(thrown);
+  private Ending endingOf(Throwable thrown, TaskRules rules) {
+    return settings.stackTraces() ? Ending.withStackTrace(thrown, rules) : Ending.of(thrown, rules);
   }
 
   private Ending after(Cancellation reason) {

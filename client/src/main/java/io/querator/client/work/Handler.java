@@ -53,7 +53,7 @@ public interface Handler<T> {
         }
         // Which steps a redrive repeats depends on the handler's error, and not on this rejection.
         item.attempt().conclude(e);
-        throw Reject.insteadOf(thrown);
+        throw Reject.insteadOf(thrown, item.attempt().rules);
       }
     };
   }
@@ -74,7 +74,7 @@ public interface Handler<T> {
           throw e;
         }
         item.attempt().conclude(e);
-        throw Reject.insteadOf(thrown);
+        throw Reject.insteadOf(thrown, item.attempt().rules);
       }
     };
   }

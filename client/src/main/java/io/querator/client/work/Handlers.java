@@ -81,7 +81,8 @@ record Handlers(
                 : "its codec throws " + e.getClass().getName();
         item.attempt().workflow().unreadable().report("the payload", problem);
       }
-      throw new Reject("cannot decode the payload: " + Throwables.describe(e));
+      throw new Reject(
+          "cannot decode the payload: " + Throwables.describe(e, item.attempt().rules::mask));
     }
   }
 

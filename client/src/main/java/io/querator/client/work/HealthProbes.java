@@ -17,13 +17,13 @@ import java.util.function.Supplier;
 
 /// Serves a worker's liveness and readiness probes on threads of its own. Thread-safe.
 final class HealthProbes implements AutoCloseable {
-  private final Supplier<Health> health;
+  private final Supplier<WorkerHealth> health;
   private final HttpServer server;
   private final ExecutorService threads =
       Executors.newCachedThreadPool(task -> Threads.daemon("querator-health", task));
 
   /// @throws UncheckedIOException if the address is in use
-  HealthProbes(InetSocketAddress address, Supplier<Health> health) {
+  HealthProbes(InetSocketAddress address, Supplier<WorkerHealth> health) {
     this.health = health;
     try {
       server = HttpServer.create(address, 0);
@@ -43,18 +43,18 @@ final class HealthProbes implements AutoCloseable {
 
   private void answer(HttpExchange exchange) throws IOException {
     try (exchange) {
-      Health now = health.get();
+      WorkerHealth now = health.get();
       switch (exchange.getRequestURI().getPath()) {
-        case "/health/live" -> send(exchange, now == Health.STUCK ? now : Health.OK);
+        case "/health/live" -> send(exchange, now == WorkerHealth.STUCK ? now : WorkerHealth.OK);
         case "/health/ready" -> send(exchange, now);
         default -> exchange.sendResponseHeaders(HttpURLConnection.HTTP_NOT_FOUND, -1);
       }
     }
   }
 
-  private static void send(HttpExchange exchange, Health health) throws IOException {
+  private static void send(HttpExchange exchange, WorkerHealth health) throws IOException {
     int status =
-        health == Health.OK ? HttpURLConnection.HTTP_OK : HttpURLConnection.HTTP_UNAVAILABLE;
+        health == WorkerHealth.OK ? HttpURLConnection.HTTP_OK : HttpURLConnection.HTTP_UNAVAILABLE;
     exchange.getResponseHeaders().set("Content-Type", "text/plain");
     if (exchange.getRequestMethod().equals("HEAD")) {
       exchange.sendResponseHeaders(status, -1);

@@ -119,7 +119,7 @@ final class LegacyHost implements StepErrors, Host {
 
   @Override
   public String describe(Throwable thrown) {
-    return Throwables.describe(thrown, text -> text);
+    return Throwables.describe(thrown);
   }
 
   @Override
@@ -199,7 +199,7 @@ final class LegacyHost implements StepErrors, Host {
     @Override
     public Checkpoint storeRejection(int count, Throwable error) {
       return failedSteps.storeOutcome(
-          running.step, FailedSteps.exhausted(running.step, count, error));
+          running.step, failedSteps.exhausted(running.step, count, error));
     }
   }
 

@@ -37,7 +37,8 @@ final class Log {
         Level.WARNING,
         "step failed: %s step=%s errors=%s/%s"
             .formatted(attempt, quote(step.name()), count, step.attempts()),
-        error);
+        error,
+        attempt.rules);
   }
 
   static void aboutAttempt(String message, Attempt attempt, String problem) {
@@ -87,7 +88,7 @@ final class Log {
   }
 
   static void handlerFailed(Item<?> item, Throwable cause) {
-    withCause(Level.WARNING, "handler failed: " + describe(item), cause);
+    withCause(Level.WARNING, "handler failed: " + describe(item), cause, item.attempt().rules);
   }
 
   static void failed(String message, Item<?> item, Ending ending, @Nullable Throwable thrown) {
@@ -97,15 +98,15 @@ final class Log {
     if (cause == null) {
       LOGGER.log(Level.ERROR, text);
     } else {
-      withCause(Level.ERROR, text, cause);
+      withCause(Level.ERROR, text, cause, item.attempt().rules);
     }
   }
 
-  private static void withCause(Level level, String text, Throwable cause) {
+  private static void withCause(Level level, String text, Throwable cause, TaskRules rules) {
     try {
-      LOGGER.log(level, text, Credentials.mask(cause));
+      LOGGER.log(level, text, rules.loggable(cause));
     } catch (RuntimeException | StackOverflowError unprintable) {
-      LOGGER.log(level, text + error(Throwables.describe(cause)));
+      LOGGER.log(level, text + error(Throwables.describe(cause, rules::mask)));
     }
   }
 

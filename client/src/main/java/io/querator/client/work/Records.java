@@ -219,7 +219,10 @@ final class Records {
     } catch (GiveBack simulatedCrash) {
       throw attempt.fail(simulatedCrash);
     } catch (RuntimeException e) {
-      Log.aboutAttempt("cannot record why the attempt ends", attempt, Throwables.describe(e));
+      Log.aboutAttempt(
+          "cannot record why the attempt ends",
+          attempt,
+          Throwables.describe(e, attempt.rules::mask));
     }
   }
 

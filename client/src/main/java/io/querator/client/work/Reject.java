@@ -30,7 +30,7 @@ public final class Reject extends Verdict {
   /// [Strictness#V0_6], the last error of a step with `attempts`. The rejection that a step throws
   /// has no [#getCause()], because a replay would not have it.
   public Optional<StepFailure> failure() {
-    return failure(false);
+    return failure(TaskRules.NONE);
   }
 
   @Override
@@ -48,15 +48,15 @@ public final class Reject extends Verdict {
     Optional.ofNullable(onRead).ifPresent(Runnable::run);
   }
 
-  Optional<StepFailure> failure(boolean withBody) {
+  Optional<StepFailure> failure(TaskRules rules) {
     markRead();
     Throwable cause = getCause();
     if (cause == null) {
       return Optional.ofNullable(failure);
     }
     return Throwables.verdictIn(cause).orElse(cause) instanceof Reject inner
-        ? inner.failure(withBody)
-        : Optional.of(ErrorFacts.of(cause, withBody));
+        ? inner.failure(rules)
+        : Optional.of(ErrorFacts.of(cause, rules));
   }
 
   /// Returns a rejection that follows from a checkpoint, and that every replay therefore repeats.
@@ -72,8 +72,8 @@ public final class Reject extends Verdict {
   }
 
   /// Returns a rejection in place of an error that is not retried.
-  static Reject insteadOf(Throwable error) {
-    Reject reject = new Reject(Ending.of(error).error());
+  static Reject insteadOf(Throwable error, TaskRules rules) {
+    Reject reject = new Reject(Ending.of(error, rules).error());
     reject.replaced = error instanceof Reject inner ? inner.loggedError() : error;
     return reject;
   }

@@ -57,6 +57,16 @@ public record TaskRules(
     return new TaskRules(since06, namedZones, failureBody, own);
   }
 
+  /// Masks the credentials in an error. The modes before 0.6 keep the text, which redrives match.
+  String mask(String error) {
+    return since06 ? Credentials.mask(error) : error;
+  }
+
+  /// Returns the exception that loggers and spans get.
+  Throwable loggable(Throwable thrown) {
+    return since06 ? Credentials.mask(thrown) : thrown;
+  }
+
   JsonValues json() {
     return mapper != null ? mapper : JsonValues.DEFAULT;
   }

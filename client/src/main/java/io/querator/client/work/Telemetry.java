@@ -216,13 +216,17 @@ final class Telemetry {
     /// @param failure null if it has succeeded
     /// @return the attributes for its metrics
     Attributes end(@Nullable Throwable failure) {
+      return end(failure, TaskRules.NONE);
+    }
+
+    Attributes end(@Nullable Throwable failure, TaskRules rules) {
       Span span = Span.fromContext(context);
       Attributes attributes = type.attributes();
       if (failure != null) {
         String error = failure.getClass().getName();
         span.setStatus(StatusCode.ERROR)
             .setAttribute(ERROR, error)
-            .recordException(Credentials.mask(failure));
+            .recordException(rules.loggable(failure));
         attributes = attributes.toBuilder().put(ERROR, error).build();
       }
       type.duration().record((System.nanoTime() - begunNanos) / 1e9, attributes, context);

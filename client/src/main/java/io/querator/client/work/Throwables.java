@@ -94,10 +94,9 @@ final class Throwables {
   }
 
   /// Describes an exception with its causes and suppressed exceptions, such as `java.lang.
-  /// IllegalStateException: upload failed; caused by java.io.IOException: disk full`. Credentials
-  /// are masked.
+  /// IllegalStateException: upload failed; caused by java.io.IOException: disk full`.
   static String describe(Throwable thrown) {
-    return describe(thrown, Credentials::mask);
+    return describe(thrown, UnaryOperator.identity());
   }
 
   /// @param filter changes the text of each exception before it is cut

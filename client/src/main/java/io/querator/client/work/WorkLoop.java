@@ -19,7 +19,7 @@ final class WorkLoop {
   private final Settlements settlements;
   private long cancelAt = Mailbox.NEVER;
   private long abandonAt = Mailbox.NEVER;
-  private volatile Health health = Health.STARTING;
+  private volatile WorkerHealth health = WorkerHealth.STARTING;
 
   WorkLoop(Queues queues, WorkerSettings settings, Mailbox mailbox) {
     this.mailbox = mailbox;
@@ -67,18 +67,18 @@ final class WorkLoop {
     health = assess();
   }
 
-  private Health assess() {
+  private WorkerHealth assess() {
     if (hand.isStuck()) {
-      return Health.STUCK;
+      return WorkerHealth.STUCK;
     }
     if (cancelAt != Mailbox.NEVER) {
-      return Health.STOPPING;
+      return WorkerHealth.STOPPING;
     }
-    return polls.isFailing() ? Health.UNREACHABLE : Health.OK;
+    return polls.isFailing() ? WorkerHealth.UNREACHABLE : WorkerHealth.OK;
   }
 
   /// Called by any thread.
-  Health health() {
+  WorkerHealth health() {
     return health;
   }
 

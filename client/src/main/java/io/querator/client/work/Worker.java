@@ -190,8 +190,8 @@ public final class Worker implements AutoCloseable {
   }
 
   /// Returns what the readiness probe reports.
-  public Health health() {
-    return ended.isDone() ? Health.STOPPING : loop.health();
+  public WorkerHealth health() {
+    return ended.isDone() ? WorkerHealth.STOPPING : loop.health();
   }
 
   /// Waits for the declarations that a started worker makes [in the

@@ -20,8 +20,23 @@ final class CredentialsTest {
     assertThat(cases.get("masked").values())
         .isNotEmpty()
         .allSatisfy(pair ->
-            assertThat(Ending.of(new IOException(pair.get(0).asString())).error())
+            assertThat(
+                    Ending.of(new IOException(pair.get(0).asString()), TaskRules.SINCE_06).error())
                 .isEqualTo("java.io.IOException: " + pair.get(1).asString()));
+  }
+
+  @Test
+  void masksNothingInTheEarlierModes() {
+    Reject error = new Reject("page_token=abc");
+    Handler<String> handler =
+        item -> {
+          throw error;
+        };
+
+    assertThat(FakeQueue.runItem(handler, "a").error()).isEqualTo("page_token=abc");
+    assertThat(FakeQueue.runItem(handler, "a", Strictness.V0_6).error())
+        .isEqualTo("page_token=***");
+    assertThat(TaskRules.NONE.loggable(error)).isSameAs(error);
   }
 
   @Test
@@ -29,7 +44,7 @@ final class CredentialsTest {
     assertThat(cases.get("unchanged").values())
         .isNotEmpty()
         .map(text -> new IOException(text.asString()))
-        .allSatisfy(error -> assertThat(Credentials.mask(error)).isSameAs(error));
+        .allSatisfy(error -> assertThat(TaskRules.SINCE_06.loggable(error)).isSameAs(error));
   }
 
   @Test
@@ -42,7 +57,7 @@ final class CredentialsTest {
         catchThrowable(() -> HttpRequest.newBuilder().header("Authorization", "Bearer hunter2\n")));
     StringWriter printed = new StringWriter();
 
-    Credentials.mask(error).printStackTrace(new PrintWriter(printed));
+    TaskRules.SINCE_06.loggable(error).printStackTrace(new PrintWriter(printed));
 
     assertThat(printed.toString())
         .contains("SQLException", "password=***", "Bearer ***", "DriverManager.getConnection")

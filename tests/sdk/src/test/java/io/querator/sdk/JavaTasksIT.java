@@ -15,11 +15,11 @@ import io.querator.client.task.Overlap;
 import io.querator.client.task.Task;
 import io.querator.client.task.TaskQueue;
 import io.querator.client.task.Tasks;
-import io.querator.client.work.Health;
 import io.querator.client.work.NewItem;
 import io.querator.client.work.Reject;
 import io.querator.client.work.SplitOptions;
 import io.querator.client.work.Worker;
+import io.querator.client.work.WorkerHealth;
 import java.time.Duration;
 import java.time.ZoneId;
 import java.util.List;
@@ -120,7 +120,7 @@ final class JavaTasksIT {
       try (Worker worker =
           startInBackground(remote, echo.every(Duration.ofSeconds(1), new Input(0)))) {
         assertThat(worker.awaitDeclarations(Duration.ofMillis(100))).isFalse();
-        assertThat(worker.health()).isEqualTo(Health.STARTING);
+        assertThat(worker.health()).isEqualTo(WorkerHealth.STARTING);
 
         proxy.setDown(false);
 
@@ -138,7 +138,7 @@ final class JavaTasksIT {
       assertThatThrownBy(() -> worker.awaitDeclarations(Patience.LIMIT))
           .hasMessageContaining("cron");
       assertThatThrownBy(worker::await).hasMessageContaining("cron");
-      assertThat(worker.health()).isEqualTo(Health.STOPPING);
+      assertThat(worker.health()).isEqualTo(WorkerHealth.STOPPING);
     }
   }
 

@@ -1,7 +1,7 @@
 package io.querator.client.work;
 
 /// The state of a worker, as its health probes report it. Only a stuck worker needs a restart.
-public enum Health {
+public enum WorkerHealth {
   OK,
   /// The worker has not started, or is still declaring its queues.
   STARTING,
