@@ -70,6 +70,7 @@ record Steps(
       checkRoundIsOpen(step.scope(), step.name());
       checkRoom(step, others);
       StepErrors.OnError onError = errors.stepStarts(running, call);
+      strays.starts(running);
       Object value;
       try {
         value = running.call(code);

@@ -9,6 +9,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Predicate;
 
 /// Keeps a job from completing without a step that a stored step may contain. Thread-safe.
 ///
@@ -36,13 +37,24 @@ final class StraySteps {
     this.records = records;
   }
 
+  /// A step that cannot start may be a fallback in a fan-out, which the next attempt rightly omits.
+  /// The steps of unrelated threads therefore count only once it [starts][#starts].
   void called(Step<?> step) {
+    RunningStep creator = RunningStep.creatorOfThread();
+    watch(step, other -> other.onHandlerThread || other.equals(creator));
+  }
+
+  void starts(RunningStep running) {
+    watch(running.step, other -> !other.equals(running));
+  }
+
+  private void watch(Step<?> step, Predicate<RunningStep> mayContain) {
     if (!attempt.rules.since06()
         || Attempt.current().isPresent()
         || RunningStep.current() != null) {
       return;
     }
-    List<RunningStep> during = attempt.findSteps(other -> true);
+    List<RunningStep> during = attempt.findSteps(mayContain);
     if (!during.isEmpty()) {
       open.put(
           step,

@@ -139,6 +139,41 @@ final class StepThreadsTest extends WorkflowFixture {
   }
 
   @Test
+  void doesNotMissAFallbackThatWasRefusedBesideASibling() {
+    CountDownLatch started = new CountDownLatch(1);
+    CountDownLatch refused = new CountDownLatch(1);
+
+    run(item -> {
+      Item.Action pack =
+          () -> {
+            started.countDown();
+            refused.await();
+          };
+      Item.Action pay =
+          () -> {
+            try {
+              item.once(
+                  "card",
+                  refused.getCount() > 0
+                      ? failing("declined", new Declined())
+                      : () -> effects.add("card"));
+            } catch (Declined e) {
+              step(item, "invoice");
+            } finally {
+              refused.countDown();
+            }
+          };
+      Future<?> sibling = fork(() -> item.once("pack", pack));
+      started.await();
+      Future<?> payment = fork(pay);
+      sibling.get();
+      payment.get();
+    });
+
+    assertCompleted("declined", "card");
+  }
+
+  @Test
   void startsInnerStepsAfterAFailureOnlyOnThreadsOfTheirOwn() {
     CountDownLatch started = new CountDownLatch(1);
     CountDownLatch failed = new CountDownLatch(1);
