@@ -54,7 +54,7 @@ def main(commit: str, *names: str) -> None:
     if names == ("--quick",):
         names = QUICK_CHECKS
     if not CHECKS.keys() >= set(names):
-        sys.exit(f"usage: bin/check-compatibility [--quick | CHECK…], where the checks are: {' '.join(CHECKS)}")
+        sys.exit(f"usage: bin/check-compatibility [--quick | CHECK…]; the checks are: {' '.join(CHECKS)}")
     try:
         release = Release(commit)
     except CheckFailed as error:
