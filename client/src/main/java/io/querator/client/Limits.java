@@ -176,6 +176,8 @@ public final class Limits {
   /// The failure handlers of one queue.
   public static final int FAILURE_HANDLERS_MAX = 200;
 
+  public static final int SCHEDULE_NAME_BYTES_MAX = 200;
+
   /// The kind of the jobs that a failure handler handles, and of the jobs that it adds.
   public static final int HANDLED_KIND_BYTES_MAX = 500;
 

@@ -56,7 +56,6 @@ record ItemQuery(
   private static final int LIMIT_MAX = 1000;
   private static final int TEXTS_MAX = 10;
   private static final int TEXT_BYTES_MAX = 256;
-  private static final int SCHEDULE_BYTES_MAX = 200;
 
   enum State {
     WAITING,
@@ -82,7 +81,7 @@ record ItemQuery(
           "texts is invalid; at most %d texts of %d bytes each"
               .formatted(TEXTS_MAX, TEXT_BYTES_MAX));
     }
-    Texts.checkSize("schedule", request.getSchedule(), SCHEDULE_BYTES_MAX);
+    Texts.checkSize("schedule", request.getSchedule(), Limits.SCHEDULE_NAME_BYTES_MAX);
     ItemFlows.checkName("tenant", request.getTenant());
     ItemFlows.checkName("group", request.getGroup());
     Duration age = Durations.delay("older_than", request.getOlderThan());

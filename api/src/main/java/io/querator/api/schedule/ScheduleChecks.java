@@ -6,6 +6,7 @@ import io.querator.api.field.HiddenCharacters;
 import io.querator.api.field.Texts;
 import io.querator.api.work.ItemHeaders;
 import io.querator.api.work.ProduceHandler;
+import io.querator.client.Limits;
 import io.querator.client.Text;
 import io.querator.client.message.QueueProduceItem;
 import io.querator.client.message.Schedule;
@@ -24,7 +25,6 @@ import java.time.temporal.ChronoUnit;
 
 /// Validates the schedule in a request, and converts it to a definition.
 public final class ScheduleChecks {
-  private static final int NAME_BYTES_MAX = 200;
   private static final int CRON_BYTES_MAX = 500;
   private static final int NOTE_BYTES_MAX = 2_000;
   private static final Duration TIME_MIN = Duration.ofSeconds(1);
@@ -46,7 +46,7 @@ public final class ScheduleChecks {
     if (Text.isBlank(name)) {
       throw Refusals.invalid("name is invalid; a schedule needs one, such as 'nightly'");
     }
-    if (HiddenCharacters.firstIn(text("name", name, NAME_BYTES_MAX)) >= 0) {
+    if (HiddenCharacters.firstIn(text("name", name, Limits.SCHEDULE_NAME_BYTES_MAX)) >= 0) {
       throw Refusals.invalid("name is invalid; cannot contain control or invisible characters");
     }
     return name;

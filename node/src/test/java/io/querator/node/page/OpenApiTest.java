@@ -240,6 +240,7 @@ class OpenApiTest {
     assertThat(limits)
         .isEqualTo(
             Map.ofEntries(
+                Map.entry("StorageItemsSearchRequest.schedule", Limits.SCHEDULE_NAME_BYTES_MAX),
                 Map.entry("FailureHandler.kind", Limits.HANDLED_KIND_BYTES_MAX),
                 Map.entry("FailureHandler.handler", Limits.HANDLER_KIND_BYTES_MAX),
                 Map.entry("QueueInfo.failure_handlers", Limits.FAILURE_HANDLERS_MAX),
