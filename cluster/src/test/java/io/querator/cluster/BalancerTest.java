@@ -191,6 +191,7 @@ class BalancerTest {
   /// A node joins 49 that have 10,000 partitions: that is planned while everybody waits. By the
   /// processor's time, since other tests run beside this one.
   @Test
+  @Tag("long")
   void plansForALargeClusterAtOnce() {
     SplittableRandom random = new SplittableRandom(1);
     SortedSet<NodeId> nodes = new TreeSet<>();

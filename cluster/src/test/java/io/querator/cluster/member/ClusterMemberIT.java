@@ -41,6 +41,7 @@ import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /// Members in one JVM with real Raft logs, and a database that only counts epochs.
@@ -285,6 +286,7 @@ class ClusterMemberIT {
   }
 
   @Test
+  @Tag("long")
   void aClusterAtRestStopsTickingAndStillNoticesADeath() {
     await()
         .atMost(PATIENCE)

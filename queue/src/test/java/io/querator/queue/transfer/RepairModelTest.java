@@ -24,6 +24,7 @@ final class RepairModelTest {
   }
 
   @Test
+  @Tag("long")
   void includesEveryKindOfRepair() {
     // Only about one history in a hundred has all four.
     assertThat(

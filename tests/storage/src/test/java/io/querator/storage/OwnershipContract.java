@@ -36,6 +36,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Function;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /// How partitions are created, opened and dropped, and former holders kept out.
@@ -124,6 +125,7 @@ abstract class OwnershipContract extends ContractPart {
   }
 
   @Test
+  @Tag("long")
   void findsTheEmptyAmongManyPartitions() {
     Set<PartitionKey> empty = new HashSet<>();
     // more than a store asks about at once; where it does not ask, a few show that

@@ -40,6 +40,7 @@ import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.LongStream;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /// What every [PartitionStore] must do when a partition is filled from another one, whose rows keep
@@ -414,6 +415,7 @@ abstract class PartitionFillingContract {
   }
 
   @Test
+  @Tag("long")
   void isFilledInBigPages() {
     Opened from = opened(source, created(source), new Epoch(4));
     List<StoredItem> items = new ArrayList<>();

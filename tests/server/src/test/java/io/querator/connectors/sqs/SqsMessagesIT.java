@@ -28,6 +28,7 @@ import java.util.Map;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 
@@ -419,6 +420,7 @@ class SqsMessagesIT extends BothProtocols {
   }
 
   @Test
+  @Tag("long")
   void returnsTenMessagesOfTheLargestSizeInOneReceive() {
     SqsTestQueue queue = queue();
     String body = ("\"<ä😀" + "a".repeat(1_016)).repeat(1_024);

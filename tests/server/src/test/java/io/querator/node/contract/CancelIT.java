@@ -276,6 +276,7 @@ final class CancelIT {
 
   @ParameterizedTest
   @EnumSource
+  @Tag("long")
   void catchesAJobThatKeepsMoving(JobNodes.Database database) {
     use(database);
 

@@ -37,6 +37,7 @@ import java.util.stream.IntStream;
 import java.util.stream.LongStream;
 import java.util.stream.Stream;
 import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 
@@ -120,6 +121,7 @@ class ChainsIT extends ChainsContract {
   }
 
   @Test
+  @Tag("long")
   void refusesMoreThanAHundredSubscriptions() {
     Subscription.Builder subscription =
         Subscription.newBuilder().setQueueName(calls.keeping()).setTo(calls.queue());
@@ -305,6 +307,7 @@ class ChainsIT extends ChainsContract {
   }
 
   @Test
+  @Tag("long")
   void runsAJoinOfThousandsOfPartsWithJavaWorkers() throws TimeoutException {
     String sums = calls.keeping();
     String squares = calls.queue(request -> request.setRequestedPartitions(2));

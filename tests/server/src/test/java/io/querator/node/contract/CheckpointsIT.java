@@ -217,6 +217,7 @@ class CheckpointsIT {
 
   @ParameterizedTest
   @EnumSource
+  @Tag("long")
   void aLoopWithLargeValuesSurvivesAMoveAndAResume(JobNodes.Database database) {
     CheckpointCalls calls = CheckpointCalls.on(database);
     String origin = calls.produce();

@@ -22,6 +22,7 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -126,6 +127,7 @@ class JobLookupIT {
 
   @ParameterizedTest
   @EnumSource
+  @Tag("long")
   void findsJobsAfterAMoveToAnotherDatabaseAndWithMorePartitions(Database database) {
     ChainCalls calls = JobNodes.calls(database);
     LookupQueue queue = LookupQueue.create(calls, 1, true);

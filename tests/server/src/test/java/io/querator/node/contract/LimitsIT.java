@@ -7,6 +7,7 @@ import io.querator.client.Call;
 import io.querator.client.message.QueueInfo;
 import io.querator.client.message.QueuesInfoRequest;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -139,6 +140,7 @@ class LimitsIT {
   }
 
   @Test
+  @Tag("long")
   void makesAThousandPartitions() {
     TestQueue queue = server.queue(info -> info.setRequestedPartitions(1000));
 

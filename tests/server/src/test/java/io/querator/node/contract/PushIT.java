@@ -55,6 +55,7 @@ import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.parallel.Execution;
 import org.junit.jupiter.api.parallel.ExecutionMode;
@@ -649,6 +650,7 @@ final class PushIT {
   }
 
   @Test
+  @Tag("long")
   void deliversToAHealthyTenantBesideAHundredThatAreDown() {
     receiver.respond(request ->
         request.target().endsWith("/healthy")

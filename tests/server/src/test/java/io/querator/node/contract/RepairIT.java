@@ -25,6 +25,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.function.Consumer;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -156,6 +157,7 @@ final class RepairIT {
 
   @ParameterizedTest
   @EnumSource
+  @Tag("long")
   void keepsOneHistoryWhenTheJobsPartitionIsRemoved(JobNodes.Database database) {
     ChainCalls calls = JobNodes.calls(database);
     RepairCalls repair = new RepairCalls(calls);

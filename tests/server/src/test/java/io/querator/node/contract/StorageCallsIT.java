@@ -19,6 +19,7 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 
@@ -180,6 +181,7 @@ class StorageCallsIT {
   }
 
   @Test
+  @Tag("long")
   void lists10000ItemsInOneAnswer() {
     TestQueue queue = server.queue();
     StorageItemsImportRequest.Builder request =
