@@ -30,7 +30,7 @@ final class JavaValuesIT {
         run(Jdk.JAVA_17.java(), "target/oldest/*" + File.pathSeparator + classes, "Values");
     String newest = run(Jdk.JAVA_17.java(), classes, "Values");
 
-    assertThat(oldest).contains("Jackson 3.1.", "protobuf-java-4.32.1");
+    assertThat(oldest).contains("Jackson 3.1.", "target/oldest/protobuf-java.jar");
     assertThat(List.of(oldest, newest))
         .allSatisfy(output ->
             assertThat(output)
