@@ -62,6 +62,17 @@ class NamespaceQuotaTest {
   }
 
   @Test
+  void countsTheItemsOfAllNodesTowardsTwiceTheQuota() {
+    items = 5;
+    NamespaceQuota quota = quota(0, 10, 0, 0);
+
+    quota.hear(new QuotaUse(14, 0, 0), 3);
+    assertThat(quota.isTwiceFull()).isFalse();
+    quota.hear(new QuotaUse(15, 0, 0), 3);
+    assertThat(quota.isTwiceFull()).isTrue();
+  }
+
+  @Test
   void countsCallsAnewEachSecond() {
     NamespaceQuota quota = quota(0, 0, 7, 0);
 

@@ -491,7 +491,7 @@ final class PushIT {
   }
 
   @ParameterizedTest
-  @ValueSource(ints = {503, 502, 522})
+  @ValueSource(ints = {503, 502, 504, 522})
   void servesATenantsHealthyUrlAndLetsAnOperatorEndTheRestOfAnother(int status) {
     AtomicBoolean repaired = new AtomicBoolean();
     List<String> accepted = new CopyOnWriteArrayList<>();

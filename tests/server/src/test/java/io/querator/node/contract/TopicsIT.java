@@ -192,6 +192,18 @@ final class TopicsIT {
   }
 
   @Test
+  void copiesThePriorityTenantAndGroup() {
+    subscribe(copying(topic, mail));
+
+    calls.produce(topic, to("", "a").setPriority(1).setTenant("acme").setGroup("cart"));
+
+    QueueLeaseItem copy = calls.lease(mail).item();
+    assertThat(copy.getPriority()).isOne();
+    assertThat(copy.getTenant()).isEqualTo("acme");
+    assertThat(copy.getGroup()).isEqualTo("cart");
+  }
+
+  @Test
   void redrivesADeadCopyToItsSubscriberWithTheSameParent() {
     String audit = calls.queue();
     subscribe(copying(topic, mail));
