@@ -30,6 +30,7 @@ record FailedParts(JobStore handler, String queue, String id) {
             .setReason("its workflow has failed");
     requireNone(handler.client().cancel(request.build()).getSkippedQueuesList(), "queue.cancel");
     for (long pause = PAUSE_MILLIS_MIN; mayRun(); pause = Math.min(2 * pause, PAUSE_MILLIS_MAX)) {
+      // queue.parts does not wait for a change, so it is polled.
       Thread.sleep(pause);
     }
   }
