@@ -82,7 +82,7 @@ final class SwitchoverIT {
   }
 
   private static void stopWrites(ReplicatedPostgres database) throws IOException, SQLException {
-    String page = Files.readString(Path.of("../../docs/operations/databases/failover.md"));
+    String page = Files.readString(Path.of("../../docs/operations/backup.md"));
     String block = page.split("```sql", -1)[1].split("```", -1)[0];
     try (Connection connection = database.connect()) {
       for (String sql : block.strip().lines().toList()) {
