@@ -2,53 +2,52 @@ package io.querator.chaos.check;
 
 /// What must hold in every history.
 public enum Rule {
-  /// What was acknowledged, or seen once, is there until it is completed.
+  /// An item that was acknowledged or delivered exists until it is completed.
   NOTHING_IS_LOST,
-  /// What is there was produced by a call that was not refused.
+  /// Every item was produced by a call that was not refused.
   NOTHING_COMES_FROM_NOWHERE,
-  /// What was completed does not come back.
+  /// A completed item does not come back.
   COMPLETED_STAYS_COMPLETED,
-  /// An item is there once, whatever became of the answer of its produce.
+  /// No item exists twice, even if the response to its produce was lost.
   AN_ITEM_IS_THERE_ONCE,
-  /// An item has at most one lease that lives, and is leased again only after it was given back, or
-  /// when the lease before, however long it was extended, has run out.
+  /// An item is leased again only after a retry, a release, or the expiry of its lease.
   ONE_LEASE_AT_A_TIME,
-  /// Only who holds the lease of an item can complete it, or extend the lease.
+  /// Only the holder of a lease can complete the item or extend the lease.
   ONLY_THE_HOLDER_COMPLETES,
-  /// Who holds an item keeps it until the lease has run out.
+  /// An extend or release reports a lease as lost only if it has expired.
   A_LEASE_LASTS,
-  /// The n-th lease of an item is its n-th attempt, not counting those that were released. Leases
-  /// that no client has seen are only among them where a lease call's outcome is unknown, or while
-  /// something was broken.
+  /// The n-th lease of an item is its n-th attempt, not counting released leases.
   ATTEMPTS_ARE_COUNTED,
-  /// An item is not leased before it is due.
+  /// A delayed item is not leased before it is due, unless it was due within 100 ms when its call
+  /// arrived.
   NOTHING_IS_EARLY,
-  /// An item is in its dead queue only if it was given up, and then no more in its queue.
+  /// An item is in the dead-letter queue only if it was rejected or ran out of attempts, and is
+  /// then no longer in its own queue.
   DEAD_MEANS_GIVEN_UP,
-  /// An item goes behind later ones only when a lease that counts has ended, or it was scheduled.
+  /// An item moves behind later items only after a counted attempt or a delay.
   A_PLACE_IS_KEPT,
-  /// Within a partition, ids rise over leases that do not overlap in time. What was leased to
-  /// nobody has its place again, so that leases say nothing while that may happen.
+  /// Within a partition, lease calls that do not overlap get increasing ids.
   ORDER_IS_KEPT,
   /// At most one item of a group is leased.
   ONE_OF_A_GROUP_AT_A_TIME,
-  /// An item of a group is leased only when the one before it is completed.
+  /// An item of a group is leased only after its predecessor was completed.
   A_GROUP_KEEPS_ITS_ORDER,
-  /// No more is leased than `max_leased` allows, and no more delivered than `rate` and `burst` do.
+  /// Leases stay within `max_leased`, and deliveries within `rate` and `burst`.
   LIMITS_HOLD,
   /// A schedule adds at most one item for each of its due times, unless commits were lost.
   A_DUE_TIME_RUNS_AT_MOST_ONCE,
-  /// An order whose transaction committed has exactly one job, any other order has none, and the
-  /// outbox is empty in the end.
+  /// Workers receive exactly one item for each committed order and none for any other order, and
+  /// the outbox is empty at the end.
   A_COMMITTED_ORDER_HAS_ONE_JOB,
-  /// A committed order becomes exactly one item in each queue that is subscribed to the topic of
-  /// orders, and that item is delivered. Any other order becomes no item.
+  /// With `--topic`, each subscriber's web server accepts each committed order under exactly one
+  /// `webhook-id`, and gets no other order.
   EACH_SUBSCRIBER_GETS_AN_ORDER_ONCE,
-  /// At an AWS SDK's default retries, no SQS call fails unless a fault other than a killed node is
-  /// active, or has just ended.
+  /// An SQS call fails only during a fault other than `kill-node` and `kill-leader`, or within 10 s
+  /// after such a fault.
   SQS_CALLS_SURVIVE_A_KILLED_NODE,
-  /// An acknowledged item of a pushed queue is accepted by its receiver. All its requests have one
-  /// `webhook-id`, and it is sent again after a 2xx response only if something was broken.
+  /// The web server accepts every acknowledged item, and all requests for an item have the same
+  /// `webhook-id`. An item is sent again after a 2xx response only if an unplanned fault came in
+  /// between.
   A_PUSHED_ITEM_ARRIVES,
   /// A follow-up or part arrives exactly once if its call took effect, and otherwise never. The
   /// items that one partition sends to one group arrive in order.
@@ -56,15 +55,16 @@ public enum Rule {
   /// An item continues once for each split, when all parts have ended or at its timeout. Its counts
   /// match `queue.parts`, and the listed results are those of the parts.
   A_JOIN_FIRES_ONCE,
-  /// All answers of `queue.wait` about an item's end agree with each other and with the call that
-  /// took effect, and a wait that begins after a known end reports that end.
+  /// All responses of `queue.wait` about an item's end agree with each other and with the call that
+  /// took effect. A wait that begins after an acknowledged complete reports it.
   WAITS_AGREE,
-  /// Each subscription copies each matching item exactly once and in order, and counts it.
+  /// Each subscription and replay copies each matching event exactly once, and its count `copied`
+  /// is exact. The copies of a group arrive in order.
   A_SUBSCRIPTION_COPIES_ONCE,
   /// Each workflow ends with the result that its program must compute.
   A_WORKFLOW_HAS_ITS_RESULT,
-  /// In the end, no item of a workflow is unfinished or outgoing, and `kept` equals the number of
-  /// kept items that are listed.
+  /// At the end, no item of a workflow is unfinished or outgoing, and the count `kept` equals the
+  /// listed items.
   WORKFLOWS_COME_TO_REST,
   /// No lease call that begins after an accepted cancel gets the job.
   A_CANCELLED_JOB_IS_NOT_DELIVERED,
@@ -80,24 +80,28 @@ public enum Rule {
   A_CANCEL_IS_FINAL,
   /// When a cancellation has left its queue, no part at any depth is delivered, completed or split.
   A_CANCEL_REACHES_ALL_PARTS,
-  /// `queue.wait` never reports a death that a redrive has superseded, or a kept job as `gone`.
+  /// `queue.wait` does not report a death after its redrive has ended, or after a lease or another
+  /// wait has shown that the job is back. It never reports a kept job as `gone`.
   A_WAIT_REPORTS_THE_LATEST_OUTCOME,
-  /// No later attempt runs a step whose checkpoint was stored.
+  /// No later lease runs a step whose checkpoint was stored, even if the acknowledgement was lost.
   A_STORED_STEP_NEVER_RUNS_AGAIN,
   /// A redrive repeats no stored step, not even if the job's checkpoints have been deleted.
   A_REDRIVE_REPEATS_NO_STEP,
-  /// All attempts get the same value for a step, and that value is still stored in the end.
+  /// All attempts get the same value or rejection for a step, and it is still stored at the end.
   A_CHECKPOINT_KEEPS_ITS_VALUE,
-  /// A worker whose lease has ended cannot write a checkpoint.
+  /// A write under a lease that has ended is neither acknowledged nor stored.
   ONLY_THE_HOLDER_WRITES_CHECKPOINTS,
-  /// The sender and all attempts see the same signal or timeout, and a signal ends the wait.
+  /// The sender and all attempts see the same signal or timeout, and no saga is left waiting for a
+  /// stored signal.
   NO_SIGNAL_IS_LOST,
-  /// Each saga ends, and has either charged an approved order or released it.
+  /// Each saga ends. It has charged its order if that was approved and not declined, and has
+  /// otherwise released it.
   AN_ORDER_IS_CHARGED_OR_RELEASED,
-  /// If the calls to a partition have failed for 30 seconds, `doctor` fails and names the partition
-  /// and a cause, and the paging metric is above zero.
+  /// If all calls of a probe have failed for 30 s, `doctor` exits with 1 and names the probe's
+  /// partition and a cause, and `cluster_partitions_not_serving` is above 0 on some node. During
+  /// `lock-table`, the cause mentions the lock.
   AN_OUTAGE_IS_DIAGNOSED,
-  /// After a repair, `doctor` succeeds and the paging metric is zero.
+  /// Within 30 s of a repair, `doctor` exits with 0, and the metric is 0 on all nodes.
   A_HEALED_CLUSTER_IS_QUIET,
   /// A locked table or a misconfigured node does not keep other nodes from serving other
   /// partitions.
@@ -106,25 +110,26 @@ public enum Rule {
   A_NEW_PASSWORD_IS_USED,
   /// A node delivers the items that are due after its clock has jumped forward to the right time.
   A_CLOCK_JUMP_IS_FOLLOWED,
-  /// A call ends at most two seconds after its request timeout, unless its answer is kept back on
-  /// the way, or the machine stands still.
+  /// A produce, lease or complete ends at most 2 s after its request timeout.
   A_CALL_ENDS_IN_TIME,
-  /// Counters are told, and equal what is listed.
+  /// At the end, the counts of `queue.stats` equal the listed items.
   COUNTERS_ARE_EXACT,
-  /// In the end, every item that is listed can be leased and completed, and no order, webhook or
-  /// job is left.
+  /// At the end, a client can lease and complete all items of the consumers' and sleepers' queues,
+  /// and no order, webhook or job is left.
   QUEUES_RUN_EMPTY,
-  /// An id is never given to two different items, not even after the database lost commits.
+  /// No id is given to two different items.
   AN_ID_NAMES_ONE_ITEM,
-  /// Nodes log `storage_history_lost` after the database lost acknowledged items, and not before.
+  /// A node logs `storage_history_lost` after each promotion that lost acknowledged items, and no
+  /// node logs it before the first `promote-lagging` or `cancel-waits`, unless that node is
+  /// connected to a copy.
   A_LOSS_IS_REPORTED,
-  /// A queue whose pause or resume was acknowledged behaves accordingly.
+  /// One second after a pause or resume was acknowledged, the queue behaves accordingly.
   A_CHANGE_IS_IN_FORCE,
-  /// A partition that is moved as planned has been let go before another node opens it.
+  /// In a planned move, the old owner releases a partition before the new owner opens it.
   NOBODY_IS_FENCED_BY_A_PLANNED_MOVE,
-  /// An epoch of a partition has one owner.
+  /// No two nodes own a partition under the same epoch (the number that each new owner increases).
   ONE_OWNER_PER_EPOCH,
-  /// The answers are those of some order of the calls, in which none comes before one that had
-  /// ended when it began.
+  /// The concurrent calls of a burst can be put into a sequential order in which a correct queue
+  /// would give the same responses.
   LINEARIZABLE
 }
