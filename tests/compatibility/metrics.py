@@ -20,7 +20,7 @@ def compare(release: Release) -> str:
     run(*JAVA, "-jar", CURRENT_JAR, "certs")
     page = (release.sources / "docs/reference/metrics.md").read_text("utf-8")
     documented = {
-        name for cell in re.findall(r"(?m)^\| (`.*?) \|", page) for name in re.findall(r"\w+", cell)
+        name for cell in re.findall(r"(?m)^\| (`.*?) \|", page) for name in re.findall(r"`(\w+)", cell)
     }
     documented -= NEED_SEVERAL_NODES
     old = _reported(release.jar, documented)

@@ -106,8 +106,7 @@ public final class Tools {
     commands.put("context", () -> new ContextCommand(shell));
     commands.put("keys", () -> new KeysCommand(shell));
     commands.put("api", () -> new ApiCommand(shell));
-    commands.put(
-        "completion", () -> new CompletionCommand(shell, () -> parser(all(), List.of("--help"))));
+    commands.put("completion", () -> new CompletionCommand(shell, this::completeParser));
     commands.put("partitions", () -> new PartitionsCommand(shell));
     commands.put("cluster", () -> new ClusterCommand(shell));
     commands.put("demo", () -> new DemoCommand(shell));
@@ -158,8 +157,9 @@ public final class Tools {
     }
   }
 
-  private List<Callable<Integer>> all() {
-    return commands.values().stream().map(Supplier::get).toList();
+  /// Returns a parser that has loaded all commands and their subcommands.
+  public CommandLine completeParser() {
+    return parser(commands.values().stream().map(Supplier::get).toList(), List.of("--help"));
   }
 
   /// @param arguments those after the command's name; if they name a subcommand, only it is loaded

@@ -4579,40 +4579,45 @@ components:
       additionalProperties: false
       properties:
         encoding:
+          description: The payload's media type, or any other label.
           type: string
           x-protobuf-name: encoding
           x-protobuf-number: 1
           x-protobuf-type: string
         kind:
+          description: The job type, or any other label.
           type: string
           x-protobuf-name: kind
           x-protobuf-number: 2
           x-protobuf-type: string
         reference:
+          description: Your own identifier for the item.
           type: string
           x-protobuf-name: reference
           x-protobuf-number: 3
           x-protobuf-type: string
         enqueue_at:
-          description: The item is not delivered before this time. If the time is absent, in the past or less than 100 ms ahead, the item is available at once.
+          description: The item is not delivered before this time. A time less than 100 ms ahead means now.
           type: string
           format: date-time
           x-protobuf-name: enqueueAt
           x-protobuf-number: 4
           x-protobuf-type: google.protobuf.Timestamp
         bytes:
+          description: The payload, which JSON carries in base64.
           type: string
           contentEncoding: base64
           x-protobuf-name: bytes
           x-protobuf-number: 5
           x-protobuf-type: bytes
         utf8:
+          description: The payload as text, in place of `bytes`.
           type: string
           x-protobuf-name: utf8
           x-protobuf-number: 6
           x-protobuf-type: string
         headers:
-          description: Metadata that is delivered with the item. A name has 1 to 64 characters from a-z, 0-9 and `-`. All headers together may have 4 KiB.
+          description: Metadata for the worker, of up to 4 KiB. A name has 1 to 64 characters from a-z, 0-9 and `-`. `traceparent` defaults to the request's HTTP header of that name.
           type: object
           additionalProperties: {type: string}
           x-protobuf-name: headers
@@ -4682,7 +4687,7 @@ components:
           x-protobuf-number: 180
           x-protobuf-type: string
         attributes:
-          description: 'Typed metadata that is delivered with the item (SQS: message attributes). The names, types and values together may have 1 MiB.'
+          description: 'Typed metadata of up to 1 MiB (SQS: message attributes), such as `[{"name": "price", "type": "Number", "text": "1.50"}]`.'
           type: array
           items: {$ref: '#/components/schemas/ItemAttribute'}
           maxItems: 10
@@ -4853,21 +4858,25 @@ components:
       additionalProperties: false
       properties:
         encoding:
+          description: The value that the producer set.
           type: string
           x-protobuf-name: encoding
           x-protobuf-number: 1
           x-protobuf-type: string
         kind:
+          description: The value that the producer set.
           type: string
           x-protobuf-name: kind
           x-protobuf-number: 2
           x-protobuf-type: string
         reference:
+          description: The value that the producer set.
           type: string
           x-protobuf-name: reference
           x-protobuf-number: 3
           x-protobuf-type: string
         id:
+          description: Identifies the item in later requests. It changes when the item is retried or its lease expires.
           type: string
           format: ksuid
           x-protobuf-name: id
@@ -4888,14 +4897,14 @@ components:
           x-protobuf-number: 6
           x-protobuf-type: google.protobuf.Timestamp
         bytes:
-          description: The payload.
+          description: The payload, which JSON carries in base64.
           type: string
           contentEncoding: base64
           x-protobuf-name: bytes
           x-protobuf-number: 7
           x-protobuf-type: bytes
         headers:
-          description: The headers that the producer set.
+          description: The value that the producer set.
           type: object
           additionalProperties: {type: string}
           x-protobuf-name: headers
@@ -4915,7 +4924,7 @@ components:
           x-protobuf-number: 102
           x-protobuf-type: string
         lease_left:
-          description: The time that was left on the lease when the response was written. Use it instead of the deadline if clocks may differ.
+          description: How long the lease lasts from now, regardless of your clock.
           type: string
           format: go-duration
           x-protobuf-name: leaseLeft
@@ -4929,14 +4938,14 @@ components:
           x-protobuf-number: 104
           x-protobuf-type: google.protobuf.Timestamp
         releases:
-          description: How often consumers have returned the item with `queue.release`, which does not count as an attempt.
+          description: How often the item was released.
           type: integer
           format: int32
           x-protobuf-name: releases
           x-protobuf-number: 105
           x-protobuf-type: int32
         isolated:
-          description: The previous lease expired, so this item may be what crashed its worker. It is the only item of the answer, and a worker should run it while it holds no other item.
+          description: The previous lease expired, so this item may have crashed its worker. It is the response's only item, and should run alone.
           type: boolean
           x-protobuf-name: isolated
           x-protobuf-number: 106
@@ -5017,7 +5026,7 @@ components:
           x-protobuf-number: 180
           x-protobuf-type: string
         attributes:
-          description: The values that the producer set.
+          description: The attributes that the producer set, sorted by name.
           type: array
           items: {$ref: '#/components/schemas/ItemAttribute'}
           maxItems: 10
@@ -5070,13 +5079,13 @@ components:
           x-protobuf-number: 268
           x-protobuf-type: int32
         alias:
-          description: The name that the producer gave the item.
+          description: The value that the producer set.
           type: string
           x-protobuf-name: alias
           x-protobuf-number: 300
           x-protobuf-type: string
         has_checkpoints:
-          description: Whether the item has checkpoints or signals. If this is false, a worker need not read them. Absent if the queue cannot store checkpoints.
+          description: Whether the item has checkpoints or signals. Absent if the queue cannot store them.
           type: boolean
           x-protobuf-name: hasCheckpoints
           x-protobuf-number: 301
@@ -5094,7 +5103,7 @@ components:
           x-protobuf-number: 303
           x-protobuf-type: bool
         last_attempt:
-          description: In a queue with `keep`, whether a failure of this attempt would exhaust `max_attempts`.
+          description: In a queue with `keep`, whether a failure of this attempt would exhaust `max_attempts`. It is never set without `count_retries`.
           type: boolean
           x-protobuf-name: lastAttempt
           x-protobuf-number: 304
@@ -5528,6 +5537,7 @@ components:
       required: [dead_queue]
       properties:
         dead_queue:
+          description: The queue from which the items are moved.
           type: string
           x-protobuf-name: deadQueue
           x-protobuf-number: 1
@@ -6357,6 +6367,7 @@ components:
       additionalProperties: false
       properties:
         queue_name:
+          description: An existing queue that is not a topic.
           type: string
           x-max-bytes: 512
           x-protobuf-name: queueName
@@ -6370,7 +6381,7 @@ components:
           x-protobuf-number: 2
           x-protobuf-type: string
         prefixes:
-          description: Each item has a tenant, and a header `push-url` below one of these URLs. `https://` stands for any public host.
+          description: Up to 20 URLs. Each item needs a tenant, and a header `push-url` below one of them. `https://` stands for any public host.
           type: array
           items: {type: string}
           maxItems: 20
@@ -6378,7 +6389,7 @@ components:
           x-protobuf-number: 3
           x-protobuf-type: repeated string
         secrets:
-          description: Only in requests. Each secret is `whsec_` and the base64 of 24 to 64 bytes, and each one signs every request. If there are none, the queue keeps its secrets, or gets a new one.
+          description: Only in requests. One or two signing secrets, each `whsec_` and the base64 of 24 to 64 bytes. Without them, the queue keeps its secrets, or gets a new one, which is returned once in `secret`.
           type: array
           items: {type: string}
           maxItems: 2
@@ -6393,14 +6404,14 @@ components:
           x-protobuf-number: 5
           x-protobuf-type: map<string, string>
         timeout:
-          description: How long a request may take, from `1s` to `15m`. Defaults to `30s`.
+          description: How long a request may take, including the DNS lookup, from `1s` to `15m`. Defaults to `30s`.
           type: string
           format: go-duration
           x-protobuf-name: timeout
           x-protobuf-number: 6
           x-protobuf-type: string
         in_flight:
-          description: How many requests may run at a time in the whole cluster. Defaults to 32, or to 256 with `prefixes`.
+          description: How many requests may run at a time in the whole cluster, up to 1,000. Defaults to 32, or to 256 with `prefixes`.
           type: integer
           format: int32
           minimum: 1
@@ -7389,6 +7400,7 @@ components:
       required: [queue_name]
       properties:
         queue_name:
+          description: The name, which is unique across all namespaces.
           type: string
           x-protobuf-name: queueName
           x-protobuf-number: 1
@@ -7400,19 +7412,20 @@ components:
           x-protobuf-number: 4
           x-protobuf-type: string
         reference:
+          description: Any text, such as the name of the team that owns the queue.
           type: string
           x-protobuf-name: reference
           x-protobuf-number: 5
           x-protobuf-type: string
         lease_timeout:
-          description: Defaults to 1m.
+          description: 'How long a lease lasts unless it is extended (SQS: visibility timeout). Defaults to 1m.'
           type: string
           format: go-duration
           x-protobuf-name: leaseTimeout
           x-protobuf-number: 6
           x-protobuf-type: string
         expire_timeout:
-          description: Defaults to 30d.
+          description: 'How long an item may wait before it is dead-lettered (SQS: retention period). Defaults to 30d.'
           type: string
           format: go-duration
           x-protobuf-name: expireTimeout
@@ -7426,7 +7439,7 @@ components:
           x-protobuf-number: 8
           x-protobuf-type: int32
         requested_partitions:
-          description: Defaults to 1.
+          description: The number of partitions, which you can change later. Defaults to 1.
           type: integer
           format: int32
           x-protobuf-name: requestedPartitions
@@ -7439,28 +7452,28 @@ components:
           x-protobuf-number: 11
           x-protobuf-type: string
         retry_delay:
-          description: Defaults to 1s.
+          description: The back-off after the first failure. Defaults to 1s.
           type: string
           format: go-duration
           x-protobuf-name: retryDelay
           x-protobuf-number: 12
           x-protobuf-type: string
         retry_delay_max:
-          description: Defaults to 1h.
+          description: The longest back-off. Defaults to 1h.
           type: string
           format: go-duration
           x-protobuf-name: retryDelayMax
           x-protobuf-number: 13
           x-protobuf-type: string
         retry_factor:
-          description: Defaults to 2.
+          description: The factor by which the back-off grows. Defaults to 2.
           type: number
           format: double
           x-protobuf-name: retryFactor
           x-protobuf-number: 14
           x-protobuf-type: double
         count_retries:
-          description: Defaults to true.
+          description: Whether `queue.retry` also enforces `max_attempts`. Defaults to true.
           type: boolean
           x-protobuf-name: countRetries
           x-protobuf-number: 15
@@ -7478,7 +7491,7 @@ components:
           x-protobuf-number: 17
           x-protobuf-type: bool
         keep:
-          description: How long completed and dead items are kept, with their results and errors. At most 87600h. `0s` keeps nothing.
+          description: How long completed, dead and cancelled items are kept, with their results and errors. At most 3650d. The default, `0s`, keeps nothing.
           type: string
           format: go-duration
           x-protobuf-name: keep
@@ -7491,13 +7504,13 @@ components:
           x-protobuf-number: 141
           x-protobuf-type: bool
         drop_expired:
-          description: Defaults to false.
+          description: If true, expired items are deleted instead of being dead-lettered, as in SQS.
           type: boolean
           x-protobuf-name: dropExpired
           x-protobuf-number: 260
           x-protobuf-type: bool
         tags:
-          description: Replaces all tags.
+          description: 'Replaces all tags. An example is `{"entries": {"team": "shop"}}`.'
           $ref: '#/components/schemas/StringMap'
           x-protobuf-name: tags
           x-protobuf-number: 261
@@ -7658,7 +7671,7 @@ components:
           x-protobuf-number: 120
           x-protobuf-type: querator.QueueFlow
         keep:
-          description: How long completed and dead items are kept, with their results and errors. At most 87600h. `0s` keeps nothing.
+          description: How long completed, dead and cancelled items are kept, with their results and errors. At most 87600h. `0s` keeps nothing.
           type: string
           format: go-duration
           x-protobuf-name: keep
@@ -10445,6 +10458,7 @@ components:
       required: [id]
       properties:
         id:
+          description: The leased item.
           type: string
           format: ksuid
           x-protobuf-name: id
@@ -10539,7 +10553,7 @@ components:
           x-protobuf-number: 3
           x-protobuf-type: string
         parts:
-          description: Without parts, the item continues at once.
+          description: The items to add and to wait for. Without parts, the item continues at once.
           type: array
           items: {$ref: '#/components/schemas/QueueProduceItem'}
           maxItems: 10000
@@ -11104,7 +11118,7 @@ components:
           x-protobuf-number: 500
           x-protobuf-type: bool
         cancel_parts:
-          description: Also cancels the open parts of items that are dead. Those items stay dead. The queue needs `keep`.
+          description: Also cancels the open parts of dead items, from up to ten runs of each. Those items stay dead, and the parts that they send after a redrive run normally. The queue needs `keep`.
           type: boolean
           x-protobuf-name: cancelParts
           x-protobuf-number: 501

@@ -45,16 +45,17 @@ final class ClusterReadings {
         () -> owned(member).mapToLong(Ownership::epoch).max().orElse(0));
     metrics.gauge(
         "cluster_partitions_not_serving",
-        "Partitions that no node serves now, as far as this one knows.",
+        "Partitions that have no owner, or are failing or unreachable. Take the maximum"
+            + " over nodes.",
         unserved::getAsLong);
     metrics.gauge(
         "cluster_renewal_age_seconds",
-        "Seconds since the node that leads has last renewed this node's lease.",
+        "Time since the Raft leader last received a heartbeat from this node.",
         () -> member.silence().toMillis() / MILLIS);
     ClusterReadings readings = new ClusterReadings(metrics.failovers());
     metrics.counter(
         "cluster_moves",
-        "Planned handovers of partitions in the cluster since this node joined.",
+        "Planned handovers of partitions in the whole cluster. Do not sum over nodes.",
         readings.moves::get);
     metrics.counter(
         "cluster_renewals_late",

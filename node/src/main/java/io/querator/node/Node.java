@@ -188,8 +188,13 @@ public final class Node implements AutoCloseable {
     logAddress("listening");
     metrics.gauge("http_connections", "Open connections.", () -> server.load().connections());
     metrics.gauge(
-        "http_calls_in_flight", "Calls under way, waiting ones too.", () -> server.load().calls());
-    metrics.gauge("http_body_bytes", "Bodies in memory.", () -> server.load().bodyBytes());
+        "http_calls_in_flight",
+        "Running requests, including long polls.",
+        () -> server.load().calls());
+    metrics.gauge(
+        "http_body_bytes",
+        "Memory held by the bodies of running requests.",
+        () -> server.load().bodyBytes());
     return server;
   }
 
@@ -216,7 +221,11 @@ public final class Node implements AutoCloseable {
         new ClusterConnection(settings, clock, state, server, own, metrics.forwards()::passed);
     cluster = connection;
     resources.push(connection::close);
-    metrics.counters("cluster_calls", "Calls to other nodes.", "path", connection.sent());
+    metrics.counters(
+        "cluster_calls",
+        "Calls to other nodes: forwarded requests under `/v1/`, and messages under `/peer/`.",
+        "path",
+        connection.sent());
     return connection;
   }
 
@@ -237,9 +246,13 @@ public final class Node implements AutoCloseable {
     allowed.onLoss(() -> opened.losses().ofAccessData(settings.storages().getFirst().name()));
     metrics.gauge(
         "access_revision",
-        "The newest change of the access data that is known here.",
+        "The number of the latest change to users, keys and roles. It should be the"
+            + " same on all nodes.",
         allowed::revision);
-    metrics.gauge("access_records", "Users, keys, roles and the like.", allowed.book()::size);
+    metrics.gauge(
+        "access_records",
+        "Stored access records, such as users, keys and roles.",
+        allowed.book()::size);
     metrics.observe(quotas, settings.metrics());
     observe(opened);
     return new Core(server, connection, opened, allowed, quotas);
@@ -455,17 +468,22 @@ public final class Node implements AutoCloseable {
         : ClusterPage.of(serving, health.health());
   }
 
+  NodeMetrics metrics() {
+    return metrics;
+  }
+
   private void observe(NodeService opened) {
     metrics.observe(new QueueReadings(opened.queues()), settings.metrics(), clock.calendar());
-    metrics.gauge("queue_leases", "Items under a lease on this node.", opened::leasedItems);
-    metrics.gauge("queue_leases_max", "How many there may be.", settings.queue()::leasesMax);
+    metrics.gauge("queue_leases", "Leased items on this node.", opened::leasedItems);
+    metrics.gauge("queue_leases_max", "The limit on leased items.", settings.queue()::leasesMax);
     metrics.gauge(
         "queue_missing_partitions",
-        "Partitions whose storage this node does not have, or that are not in it.",
+        "Partitions whose storage is not configured on this node, or does not contain them.",
         opened.missing()::size);
-    metrics.gauge("queue_window_bytes", "Ready items held in memory.", opened::windowBytes);
+    metrics.gauge("queue_window_bytes", "Memory that caches waiting items.", opened::windowBytes);
     long windowBytes = settings.queue().windowBytes();
-    metrics.gauge("queue_window_max_bytes", "How much that may be.", () -> windowBytes);
+    metrics.gauge(
+        "queue_window_max_bytes", "The limit on the cache of waiting items.", () -> windowBytes);
     metrics.counter(
         "queue_storage_history_lost",
         "Partitions, queue definitions and access data of which a database has lost commits.",

@@ -11,7 +11,9 @@ public final class AccessMeasures {
     refusals =
         Counter.builder()
             .name("access_refusals")
-            .help("Requests that are refused because of who sends them, or would be with keys.")
+            .help(
+                "Requests that failed authentication or authorization. `enforced` is false if"
+                    + " an open node served them anyway.")
             .labelNames("reason", "enforced")
             .withoutExemplars()
             .register(registry);

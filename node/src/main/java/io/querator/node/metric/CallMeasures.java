@@ -23,7 +23,7 @@ public final class CallMeasures {
     Summary.Builder summary =
         Summary.builder()
             .name("http_handler_duration")
-            .help("Seconds from the head of a request to its answer, waiting included.")
+            .help("Request duration in seconds, including the waiting time of long polls.")
             .labelNames("path")
             .withoutExemplars();
     for (double quantile : QUANTILES) {
@@ -37,7 +37,7 @@ public final class CallMeasures {
     answers =
         Counter.builder()
             .name("http_handler_answers")
-            .help("Answered calls, by their code.")
+            .help("Responses.")
             .labelNames("path", "code")
             .withoutExemplars()
             .register(registry);

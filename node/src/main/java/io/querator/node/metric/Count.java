@@ -6,26 +6,28 @@ import java.util.function.ToLongFunction;
 /// The counters of a partition, which start at zero when it is opened.
 enum Count {
   PRODUCED("queue_items_produced", "Items produced.", PartitionStats::produced),
-  LEASED("queue_items_leased", "Leases of items: each delivery counts.", PartitionStats::leases),
+  LEASED(
+      "queue_items_leased",
+      "Deliveries. An item is counted each time it is leased.",
+      PartitionStats::leases),
   COMPLETED("queue_items_completed", "Items completed.", PartitionStats::completed),
-  RETRIED("queue_items_retried", "Items that a client gave back.", PartitionStats::retried),
+  RETRIED("queue_items_retried", "Items that consumers retried.", PartitionStats::retried),
   LEASES_EXPIRED(
-      "queue_leases_expired", "Items whose lease ran out.", PartitionStats::leasesExpired),
-  EXPIRED(
-      "queue_items_expired",
-      "Items that waited longer than their queue allows.",
-      PartitionStats::expired),
+      "queue_leases_expired",
+      "Leases that expired because a worker died or was too slow.",
+      PartitionStats::leasesExpired),
+  EXPIRED("queue_items_expired", "Items that died of `expire_timeout`.", PartitionStats::expired),
   DEAD(
       "queue_items_dead_lettered",
-      "Items moved to the dead queue, or deleted for want of one.",
+      "Items that were moved to the dead-letter queue, or deleted because there is none.",
       PartitionStats::dead),
   DROPPED(
       "queue_items_dropped",
-      "Items deleted that nobody had completed, for want of a dead queue.",
+      "Items that were deleted because the queue has no dead-letter queue.",
       PartitionStats::dropped),
   CANCELLED(
       "queue_items_cancelled",
-      "Items that have ended as cancelled, including parts.",
+      "Cancelled items, including parts. They do not count as retried, expired or dead.",
       stats -> stats.chains().cancelled()),
   COPIED(
       "queue_items_copied",

@@ -14,8 +14,8 @@ public final class FailoverMeasures {
         Histogram.builder()
             .name("cluster_failover_seconds")
             .help(
-                "From when a node was last heard of until the last of its partitions was served"
-                    + " again. Each node tells all failovers that it has seen.")
+                "How long a failed node's partitions were unavailable. The cause is `left`,"
+                    + " `silent`, `refused` or `restarted`. Every node counts all failovers.")
             .labelNames("cause")
             .withoutExemplars()
             .classicOnly()

@@ -31,7 +31,7 @@ record MemoryMeasures(PrometheusRegistry registry, List<MemoryPool> pools, int q
         .register(registry);
     GaugeWithCallback.builder()
         .name("memory_waiting")
-        .help("Reservations that are waiting.")
+        .help("Calls, partitions and push endpoints that wait for memory.")
         .labelNames("pool", "queue")
         .callback(gauge ->
             pools.forEach(pool ->

@@ -84,7 +84,7 @@ public final class NodeMetrics implements AutoCloseable {
   public void observe(Quotas quotas, MetricSettings settings) {
     GaugeWithCallback.builder()
         .name("namespace_quota_used_ratio")
-        .help("How much a namespace uses of its quota on all nodes; 1 is all of it.")
+        .help("How much of a quota is in use across the cluster. 1 means all of it.")
         // Kubernetes adds its own label "namespace", and Prometheus then renames ours.
         .labelNames("namespace", "querator_namespace", "quota")
         .callback(gauge ->
@@ -103,7 +103,11 @@ public final class NodeMetrics implements AutoCloseable {
         .callback(
             counter -> outboxes.producedRows().forEach((name, rows) -> counter.call(rows, name)))
         .register(prometheus);
-    gauge(outboxes, "outbox_waiting_rows", "Rows that wait, or are held.", Outbox::getWaiting);
+    gauge(
+        outboxes,
+        "outbox_waiting_rows",
+        "Waiting and held rows, counted up to 100,000.",
+        Outbox::getWaiting);
     gauge(outboxes, "outbox_refused_rows", "Rows that have an error.", Outbox::getRefused);
     gauge(
         outboxes,
@@ -115,7 +119,11 @@ public final class NodeMetrics implements AutoCloseable {
         "outbox_stalled_seconds",
         "For how long the rows of some queue have not moved.",
         Outbox::getStalledSeconds);
-    gauge(outboxes, "outbox_up", "Whether it is drained.", one -> one.getError().isEmpty() ? 1 : 0);
+    gauge(
+        outboxes,
+        "outbox_up",
+        "1 while the table is being drained, and 0 during an error.",
+        one -> one.getError().isEmpty() ? 1 : 0);
   }
 
   private void gauge(Outboxes outboxes, String name, String help, ToDoubleFunction<Outbox> value) {
@@ -191,7 +199,7 @@ public final class NodeMetrics implements AutoCloseable {
       DoubleSupplier lifetimeSeconds,
       AtomicLong failures) {
     Gauge.builder("tls_certificate_seconds_left", secondsLeft::getAsDouble)
-        .description("Until the certificate of a listener expires.")
+        .description("Time until the certificate for clients (`api`) or nodes (`cluster`) expires.")
         .tag("listener", listener)
         .strongReference(true)
         .register(meters);
@@ -201,7 +209,7 @@ public final class NodeMetrics implements AutoCloseable {
         .strongReference(true)
         .register(meters);
     FunctionCounter.builder("tls_reload_failures", failures, AtomicLong::get)
-        .description("Looks at changed TLS files that could not be used.")
+        .description("Failed attempts to reload changed TLS files.")
         .tag("listener", listener)
         .register(meters);
   }

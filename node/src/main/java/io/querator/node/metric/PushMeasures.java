@@ -32,7 +32,9 @@ public final class PushMeasures implements PushObserver {
     requests =
         Counter.builder()
             .name("push_requests")
-            .help("Push requests, by their result.")
+            .help(
+                "Push requests. The result is `2xx` to `5xx`, `timeout`, `connection`, or"
+                    + " `refused` by `push.allow`.")
             .labelNames("queue", "result")
             .withoutExemplars()
             .register(registry);
@@ -49,7 +51,11 @@ public final class PushMeasures implements PushObserver {
 
   public void observe(Pushers pushers) {
     gauge(pushers, "push_in_flight", "Push requests that are running.", PushStatus::getInFlight);
-    gauge(pushers, "push_endpoints_resting", "Endpoints that rest.", PushStatus::getResting);
+    gauge(
+        pushers,
+        "push_endpoints_resting",
+        "Endpoints that rest because they are down or overloaded.",
+        PushStatus::getResting);
   }
 
   private void gauge(

@@ -61,11 +61,11 @@ final class QueueCollector implements MultiCollector {
           .partitions()
           .forEach(partition -> partitions.merge(partition.status(), 1, Integer::sum));
     }
-    families.gauge("queue_queues", "Queues.", Labels.EMPTY, queues.size());
+    families.gauge("queue_queues", "The number of queues.", Labels.EMPTY, queues.size());
     partitions.forEach((status, count) ->
         families.gauge(
             "queue_partitions",
-            "Partitions of all queues on this node, by what they are doing.",
+            "The number of partitions on this node.",
             Labels.of("status", status.name().toLowerCase(Locale.ROOT)),
             count));
   }

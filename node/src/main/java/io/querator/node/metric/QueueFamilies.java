@@ -37,8 +37,12 @@ final class QueueFamilies {
 
   void level(Level level, Labels labels) {
     gauge("queue_waiting_items", "Items that wait to be leased.", labels, level.waiting());
-    gauge("queue_leased_items", "Items under a lease.", labels, level.leased());
-    gauge("queue_scheduled_items", "Items that are not ready yet.", labels, level.scheduled());
+    gauge("queue_leased_items", "Items that are leased now (in flight).", labels, level.leased());
+    gauge(
+        "queue_scheduled_items",
+        "Delayed items, including those that wait for a retry or within a workflow.",
+        labels,
+        level.scheduled());
     gauge(
         "queue_retrying_items",
         "Items that have failed and wait for their back-off to end.",
@@ -56,7 +60,11 @@ final class QueueFamilies {
         "For how long push delivery, a subscription or a transfer has had work and made no progress.",
         labels,
         level.stalledSeconds(now));
-    gauge("queue_mailbox_items", "Items in calls that wait for a turn.", labels, level.mailbox());
+    gauge(
+        "queue_mailbox_items",
+        "Items in requests that wait for the next commit.",
+        labels,
+        level.mailbox());
     gauge(
         "queue_oldest_waiting_seconds",
         "How long the first item has waited to be leased.",

@@ -12,7 +12,9 @@ final class SqsMeasures implements SqsAdapter.Observer {
     requests =
         Counter.builder()
             .name("sqs_requests")
-            .help("Answered SQS requests, by action and error code.")
+            .help(
+                "SQS requests, with `OK` or their error code. Their native calls also count in"
+                    + " the `http_handler` metrics.")
             .labelNames("action", "code")
             .withoutExemplars()
             .register(registry);

@@ -23,10 +23,13 @@ final class TurnMeasures implements TurnObserver {
 
   TurnMeasures(PrometheusRegistry registry) {
     turns =
-        histogram("queue_turn_seconds", "Turns of partitions that wrote something.", SECONDS)
+        histogram(
+                "queue_turn_seconds",
+                "The time to process and commit one batch of requests.",
+                SECONDS)
             .register(registry);
     commits =
-        histogram("queue_commit_seconds", "Commits of turns, in the database.", SECONDS)
+        histogram("queue_commit_seconds", "The time that the database takes for a commit.", SECONDS)
             .register(registry);
     rows =
         histogram("queue_commit_rows", "Rows that a commit wrote or removed.", ROWS)
@@ -40,7 +43,7 @@ final class TurnMeasures implements TurnObserver {
     missed =
         Counter.builder()
             .name("queue_schedule_runs_missed_total")
-            .help("Due times of schedules that did not run.")
+            .help("Missed runs of schedules. The log names them.")
             .withoutExemplars()
             .register(registry);
   }

@@ -20,7 +20,7 @@ final class SettingsPage {
   private SettingsPage() {}
 
   static String tables(List<String> exampleFile) {
-    StringBuilder page = new StringBuilder("\n## General\n" + TABLE_HEAD);
+    StringBuilder page = new StringBuilder("## General\n" + TABLE_HEAD);
     for (Entry entry : entries(exampleFile)) {
       if (Schema.NODE.isValue(entry.path())) {
         page.append(

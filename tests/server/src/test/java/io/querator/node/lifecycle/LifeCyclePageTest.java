@@ -1,49 +1,33 @@
 package io.querator.node.lifecycle;
 
 import static io.querator.node.lifecycle.Cell.TABLE;
-import static java.util.stream.Collectors.groupingBy;
+import static io.querator.node.reference.GeneratedBlocks.code;
+import static io.querator.node.reference.GeneratedBlocks.table;
 import static java.util.stream.Collectors.joining;
-import static java.util.stream.Collectors.mapping;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import io.querator.node.reference.GeneratedBlocks;
 import io.querator.storage.job.JobPhase;
 import io.querator.storage.job.JobRules;
 import java.io.IOException;
 import java.lang.reflect.Method;
-import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.Collections;
 import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.function.Function;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
-/// Checks that the reference page of the life cycle matches `tests/life-cycle.json`. With
-/// `-Dquerator.update=true`, it regenerates the page's diagram and tables first.
+/// Checks that the reference page of the life cycle matches `tests/life-cycle.json`.
 class LifeCyclePageTest {
   private static final Path PAGE = Path.of("../../docs/reference/life-cycle.md");
-  private static final Pattern BLOCK =
-      Pattern.compile("(<!-- generated: (.+?) -->\n).*?(<!-- end -->)", Pattern.DOTALL);
 
   @Test
   void thePageIsUpToDate() throws IOException {
-    String expected =
-        BLOCK
-            .matcher(Files.readString(PAGE))
-            .replaceAll(
-                block -> "$1\n" + Matcher.quoteReplacement(generate(block.group(2))) + "\n$3");
+    String expected = GeneratedBlocks.assertUpToDate(PAGE, LifeCyclePageTest::generate);
 
-    if (Boolean.getBoolean("querator.update")) {
-      Files.writeString(PAGE, expected);
-    }
-
-    assertThat(PAGE)
-        .as("run this test with -Dquerator.update=true to regenerate the page")
-        .hasContent(expected);
     Cell.operations()
         .forEach(operation -> assertThat(expected).contains("| " + title(operation) + " |"));
   }
@@ -65,7 +49,6 @@ class LifeCyclePageTest {
     return switch (block) {
       case "diagram" -> diagram();
       case "phases" -> phases();
-      case "rules" -> rules();
       default -> outcomes(List.of(block.split(" \\| ")));
     };
   }
@@ -99,20 +82,28 @@ class LifeCyclePageTest {
         : cell("look up", phase, fields -> code(fields.replace(", ", "` and `")));
   }
 
+  /// Jobs with the same outcomes share a row. A variant such as `dead, with steps` is left out if
+  /// it has the outcomes of its plain phase.
   private static String outcomes(List<String> operations) {
+    Map<List<String>, String> jobsByCells = new LinkedHashMap<>();
+    for (String row : Cell.names(TABLE.path("rows"))) {
+      String phase = row.split(",", 2)[0];
+      List<String> cells = cells(operations, row);
+      if (row.equals(phase) || !cells.equals(cells(operations, phase))) {
+        jobsByCells.merge(
+            cells, row.replaceFirst("^(\\w+),?", "`$1`"), (jobs, job) -> jobs + ", " + job);
+      }
+    }
     return table(
         Stream.concat(Stream.of("Job"), operations.stream().map(LifeCyclePageTest::title)).toList(),
-        Cell.names(TABLE.path("rows")).stream()
-            .map(row ->
-                Stream.concat(
-                        Stream.of(row.replaceFirst("^\\w+", "`$0`")),
-                        operations.stream()
-                            .map(operation ->
-                                cell(
-                                    operation,
-                                    row,
-                                    text -> text.replaceFirst("→ (\\w+)", "→ `$1`"))))
-                    .toList()));
+        jobsByCells.entrySet().stream()
+            .map(row -> Stream.concat(Stream.of(row.getValue()), row.getKey().stream()).toList()));
+  }
+
+  private static List<String> cells(List<String> operations, String row) {
+    return operations.stream()
+        .map(operation -> cell(operation, row, text -> text.replaceFirst("→ (\\w+)", "→ `$1`")))
+        .toList();
   }
 
   private static String cell(String operation, String row, Function<String, String> style) {
@@ -121,37 +112,7 @@ class LifeCyclePageTest {
     return alone.equals(grouped) ? alone : alone + "; in a group: " + grouped;
   }
 
-  private static String rules() {
-    return table(
-        List.of("Column", "Method"),
-        TABLE
-            .path("operations")
-            .valueStream()
-            .filter(operation -> operation.has("rule"))
-            .collect(
-                groupingBy(
-                    operation -> operation.path("rule").asText(),
-                    LinkedHashMap::new,
-                    mapping(operation -> operation.path("title").asText(), joining("<br>"))))
-            .entrySet()
-            .stream()
-            .map(rule -> List.of(rule.getValue(), code("JobRules." + rule.getKey()))));
-  }
-
   private static String title(String operation) {
     return TABLE.path("operations").required(operation).path("title").asText();
-  }
-
-  private static String table(List<String> head, Stream<List<String>> rows) {
-    String rule = "|" + String.join("", Collections.nCopies(head.size(), "---|")) + "\n";
-    return line(head) + rule + rows.map(LifeCyclePageTest::line).collect(joining());
-  }
-
-  private static String line(List<String> cells) {
-    return "| " + String.join(" | ", cells) + " |\n";
-  }
-
-  private static String code(String text) {
-    return "`" + text + "`";
   }
 }
