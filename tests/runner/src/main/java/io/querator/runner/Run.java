@@ -77,7 +77,9 @@ final class Run {
     Report report = new Report();
     List<String> options = new ArrayList<>(mavenOptions);
     if (plan.isCi()) {
-      options.add("-Dsurefire.excludesFile=" + adoptCoreResults());
+      Path adopted = adoptCoreResults();
+      options.add("-Dsurefire.excludesFile=" + adopted);
+      options.add("-Dfailsafe.excludesFile=" + adopted);
     }
     for (Stage stage : plan.stages()) {
       Path reports = Files.createDirectories(folder.resolve(stage.label()));
@@ -96,7 +98,7 @@ final class Run {
     return report.hasPassed();
   }
 
-  /// Copies the reports of the unit tests that the core has run completely on the same sources, and
+  /// Copies the reports of the classes that the core has run completely on the same sources, and
   /// returns a file that tells Maven not to repeat them.
   private Path adoptCoreResults() throws IOException {
     Path core = folder.resolveSibling("core").resolve(Stage.CORE.label());
@@ -107,12 +109,13 @@ final class Run {
       Map<String, ClassResult> results = ClassResult.readAll(core, _ -> false);
       for (TestClass test : plan.classes()) {
         ClassResult result = results.get(test.name());
-        if (test.isFastUnitTest()
+        if (test.isCoveredByCore()
             && !test.hasNestedClasses()
             && result != null
             && result.hasPassed()) {
           String report = "TEST-" + test.name() + ".xml";
-          Files.copy(core.resolve("surefire-reports", report), copies.resolve(report));
+          String plugin = test.isIntegrationTest() ? "failsafe" : "surefire";
+          Files.copy(core.resolve(plugin + "-reports", report), copies.resolve(report));
           excluded.add(test.file());
         }
       }

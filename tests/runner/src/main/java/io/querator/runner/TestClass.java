@@ -73,8 +73,9 @@ record TestClass(String module, String file, String source) {
     return file.endsWith("IT.java");
   }
 
-  boolean isFastUnitTest() {
-    return !isIntegrationTest() && !tags().contains("slow");
+  /// Whether the core runs all tests of this class that CI would run.
+  boolean isCoveredByCore() {
+    return isIntegrationTest() ? tags().contains("basic") : !tags().contains("slow");
   }
 
   boolean hasNestedClasses() {

@@ -158,8 +158,13 @@ final class RunTest {
           "<testsuite time='1'><testcase name='works'>%s</testcase></testsuite>"
               .formatted(name.equals("SkippedTest") ? "<skipped/>" : ""));
     }
+    write("shop/src/test/java/BasicIT.java", "@Tag(\"basic\")");
+    write(
+        "target/tests/core/core/failsafe-reports/TEST-BasicIT.xml",
+        "<testsuite time='1'><testcase name='works'/></testsuite>");
 
-    assertThat(excludedFromCi("v1")).containsExactly("**/*$*", "FastTest.java");
+    assertThat(excludedFromCi("v1"))
+        .containsExactlyInAnyOrder("**/*$*", "FastTest.java", "BasicIT.java");
     assertThat(excludedFromCi("v2")).containsExactly("**/*$*");
   }
 
@@ -174,7 +179,9 @@ final class RunTest {
     Run run = new Run(root, Plan.of(root, List.of("ci")), launcher, out);
     run.prepare(fingerprint, false);
     run.execute(List.of());
-    return Files.readAllLines(Path.of(property(words, "surefire.excludesFile")));
+    String file = property(words, "surefire.excludesFile");
+    assertThat(property(words, "failsafe.excludesFile")).isEqualTo(file);
+    return Files.readAllLines(Path.of(file));
   }
 
   private boolean run(String fingerprint, boolean despiteChanges) throws Exception {
