@@ -21,6 +21,7 @@ CHECKS = {
     "examples": programs.other_examples,
     # Its node must unpack PostgreSQL within a time limit, so it starts after the busiest phase.
     "python-hosts": programs.python_hosts,
+    "typescript-hosts": programs.typescript_hosts,
     "python-workflows": programs.python_workflows,
     "java-api": interfaces.java_api,
     "typescript-api": interfaces.typescript_api,
@@ -28,8 +29,8 @@ CHECKS = {
     "protobuf": interfaces.protobuf,
     "commands": interfaces.commands,
 }
-# CI runs today's Django tests, of which the released ones are mostly a repetition.
-QUICK_CHECKS = tuple(name for name in CHECKS if name != "python-hosts")
+# The checks with hosts spend most of their time on installing those hosts.
+QUICK_CHECKS = tuple(name for name in CHECKS if not name.endswith("-hosts"))
 PARALLEL_CHECKS = 4
 
 

@@ -72,8 +72,13 @@ def python_hosts(release: Release) -> str:
         return ", ".join(f"{summary} in {tests}" for summary, tests in zip(summaries, folders, strict=True))
 
 
+def typescript_hosts(release: Release) -> str:
+    """Runs the CommonJS example, which installs the packed SDK and a compiler of its own."""
+    return _node_tests(release.typescript_package(), "typescript-hosts", Path("test/commonjs-example.js"))
+
+
 def typescript_tests(release: Release) -> str:
-    package, report = release.typescript_package(), WORK / "typescript.xml"
+    package = release.typescript_package()
     # These tests import a private module that has moved.
     replays = package / "test/replays.test.js"
     replays.write_text(replays.read_text().replace("steps/error-copies", "steps/earlier-modes/error-copies"))
@@ -81,19 +86,9 @@ def typescript_tests(release: Release) -> str:
         file, _, title = name.partition("::")
         # Node.js 20 has no option to leave out a test, so the call that registers it is disabled.
         _exclude(package / file, title and rf'\w+\(\s*"{re.escape(title)}"', r"false && \g<0>")
-    with _node() as env:
-        run(
-            *("node", "--test", f"--test-concurrency={PARALLEL_FILES}"),
-            *("--test-reporter=spec", "--test-reporter-destination=stdout"),
-            *("--test-reporter=junit", f"--test-reporter-destination={report}"),
-            *package.glob("test/*.test.js"),
-            "test/commonjs-example.js",
-            # These run workers of the released SDK and of today's SDK on one queue.
-            *ROOT.glob("sdk/typescript/test/released-*.js"),
-            cwd=package,
-            env=env | {"QUERATOR_RELEASED_SDK": str(package / "released")},
-        )
-    return _summary(report)
+    # These run workers of the released SDK and of today's SDK on one queue.
+    mixed = ROOT.glob("sdk/typescript/test/released-*.js")
+    return _node_tests(package, "typescript", *package.glob("test/*.test.js"), *mixed)
 
 
 def java_tests(release: Release) -> str:
@@ -184,6 +179,20 @@ def _pytest(release: Release, python: str | Path, env: dict[str, str], tests: st
     options = [f"--deselect={name}" if "::" in name else f"--ignore={name}" for name in EXCLUDED["python"]]
     pytest = ["-m", "pytest", "--quiet", "--tb=short", f"--junitxml={report}", *flags]
     run(python, *pytest, *options, tests, cwd=release.sources / "sdk/python", env=env)
+    return _summary(report)
+
+
+def _node_tests(package: Path, name: str, *files: Path) -> str:
+    report = WORK / f"{name}.xml"
+    with _node() as env:
+        run(
+            *("node", "--test", f"--test-concurrency={PARALLEL_FILES}"),
+            *("--test-reporter=spec", "--test-reporter-destination=stdout"),
+            *("--test-reporter=junit", f"--test-reporter-destination={report}"),
+            *files,
+            cwd=package,
+            env=env | {"QUERATOR_RELEASED_SDK": str(package / "released")},
+        )
     return _summary(report)
 
 

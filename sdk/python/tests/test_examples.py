@@ -171,6 +171,7 @@ def test_agent_repeats_nothing_after_crashes(capsys):
     ]
 
 
+@pytest.mark.long
 def test_training_resumes_to_the_same_weights(url):
     _, after_kill = stdout_of(url, EXAMPLES / "training/training.py").split("was killed in epoch 13")
     assert re.search(r"starting with (\d+)", after_kill)[1] == "12"

@@ -352,6 +352,7 @@ def test_a_with_block_does_not_begin_without_the_handlers():
     assert not entered
 
 
+@pytest.mark.long
 def test_a_worker_registers_again_when_its_queue_is_back(make_tasks, client, caplog):
     tasks = make_tasks(keep=60)
     tasks.task(name="order")(lambda: None).on_failure(lambda _: None)

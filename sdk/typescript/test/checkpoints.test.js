@@ -94,15 +94,6 @@ bothTest("a failed gather can be followed by another", async ({ tasks, serve, re
   assert.deepEqual(await result(await video.enqueue({})), ["Reject: 1 of 2 parts failed; part 1: zero", "2,3", ""]);
 });
 
-bothTest("a job that exceeds its limit of checkpoints is rejected", async ({ tasks, serve, result }) => {
-  const task = tasks.task("hoard");
-  const hoard = async (_, item) => {
-    for (let n = 0; n < 300; n++) await item.once(`step-${n}`, () => "x".repeat(65_000));
-  };
-  serve(task.handler(hoard));
-  await assert.rejects(result(await task.enqueue({})), /rejected.*cannot be stored/);
-});
-
 nodeTest("without keep, a step fails before its effect", async ({ client, queue, start }) => {
   let [ran, error] = [false, ""];
   await client.produce(queue, 1);

@@ -49,6 +49,7 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.RepeatedTest;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.parallel.Execution;
 import org.junit.jupiter.api.parallel.ExecutionMode;
@@ -391,6 +392,7 @@ class RaftGroupIT {
   }
 
   @Test
+  @Tag("long")
   void keepsItsLogShort() {
     change(new BeginGeneration(1));
     changeUntilLogsAreShort(directories.values());

@@ -8,10 +8,12 @@ import java.net.InetSocketAddress;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /// Runs the examples of the command-line reference against a node with API keys.
+@Tag("long")
 final class ManualCommandsIT {
   private static final String COMMANDS_PAGE = "docs/reference/cli.md";
 

@@ -1,6 +1,9 @@
 package io.querator.packaging;
 
+import org.junit.jupiter.api.Tag;
+
 /// The pages for operators whose examples need only one node and a queue.
+@Tag("long")
 final class ManualOperationsIT extends ManualPages {
   /// `doctor` reads the ownership table, which lists a new partition as served only after a further
   /// Raft commit.

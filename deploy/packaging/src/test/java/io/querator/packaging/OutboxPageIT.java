@@ -10,10 +10,12 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /// Runs the commands and the SQL of the outbox guide.
+@Tag("long")
 final class OutboxPageIT {
   private static final String PAGE = "docs/guides/outbox.md";
 

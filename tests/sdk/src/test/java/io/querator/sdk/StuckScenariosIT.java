@@ -9,11 +9,13 @@ import java.net.HttpURLConnection;
 import java.net.URI;
 import java.time.Duration;
 import org.junit.jupiter.api.Order;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.extension.ExtendWith;
 
 /// Handlers that ignore their cancellation or exceed a limit, in workers without child processes.
 @Order(2)
 @ExtendWith(Nodes.Shared.class)
+@Tag("long")
 final class StuckScenariosIT {
   private final TestQueue queue;
 

@@ -6,11 +6,13 @@ import io.querator.client.work.LocalNode;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /// Runs the Java programs in `examples/workflows` as they are.
+@Tag("long")
 final class WorkflowExamplesIT {
   @ParameterizedTest
   @CsvSource(

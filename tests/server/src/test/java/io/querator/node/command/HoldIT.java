@@ -19,6 +19,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -59,6 +60,7 @@ final class HoldIT {
   }
 
   @Test
+  @Tag("long")
   void findsJobsByAliasWhileTheOutboxIsHeld(@TempDir Path home) throws Exception {
     execute(OutboxDdl.POSTGRES.text(OutboxName.parse(OutboxName.DEFAULT)));
     try (TestServer held = start(printedFlags())) {

@@ -80,6 +80,7 @@ class AliasesIT {
 
   @ParameterizedTest
   @EnumSource
+  @Tag("long")
   void followsAReplacementAndADuplicate(Database database) {
     ChainCalls calls = JobNodes.calls(database);
     LookupQueue queue = LookupQueue.create(calls, 1, true);

@@ -112,6 +112,7 @@ class CheckpointsIT {
 
   @ParameterizedTest
   @EnumSource
+  @Tag("long")
   void aWaitEndsWithOneOfItsSignalsAndKeepsTheLastJoin(JobNodes.Database database) {
     CheckpointCalls calls = CheckpointCalls.on(database);
     String origin = calls.produce();

@@ -5,10 +5,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.querator.node.contract.ChainCalls.Leased;
 import java.time.Duration;
 import java.time.Instant;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /// What the page of a waiting job shows and offers. The tests store the records that the SDKs
 /// store.
+@Tag("long")
 class DashboardWaitsIT extends DashboardWorkflows {
   private static final String BUTTONS = "main .buttons";
   private static final String TIME = "\"2031-01-01T00:00:00.123456789Z\"";

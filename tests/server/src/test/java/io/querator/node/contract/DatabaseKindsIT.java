@@ -162,6 +162,7 @@ final class DatabaseKindsIT {
 
   @ParameterizedTest
   @EnumSource
+  @Tag("long")
   void knowsQueuesItemsLeasesAndKeysAgainAfterARestart(Kind kind) {
     try (TestServer server = on(kind, "--access-mode=keys")) {
       APIKeyCreateResponse kept = newKey(server);

@@ -31,6 +31,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.function.UnaryOperator;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -185,6 +186,7 @@ class FailureHandlersIT {
 
   @ParameterizedTest
   @EnumSource
+  @Tag("long")
   void aFinalHandlerThatDiesIsRepairedBeforeItsJobCanRestart(JobNodes.Database database) {
     CheckpointCalls calls = handling(database, true, put -> put);
     String origin = failAfterAStep(calls);

@@ -210,6 +210,7 @@ class HostileInputIT {
   // Connections
 
   @Test
+  @Tag("long")
   void closesThoseWhoSendTooSlowly() throws IOException {
     byte[] begun =
         "POST /v1/queue.produce HTTP/1.1\r\nHost: x\r\nContent-Length: 1000\r\n\r\n{"

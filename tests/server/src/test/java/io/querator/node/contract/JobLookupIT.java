@@ -96,6 +96,7 @@ class JobLookupIT {
     "MONGODB,true",
     "MONGODB,false"
   })
+  @Tag("long")
   void followsAJobThatIsRedrivenOutOfARemovedPartition(Database database, boolean keeps) {
     ChainCalls calls = JobNodes.calls(database);
     LookupQueue queue = LookupQueue.create(calls, 3, keeps);

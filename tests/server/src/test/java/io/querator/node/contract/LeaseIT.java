@@ -34,6 +34,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.RepeatedTest;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 
@@ -273,6 +274,7 @@ class LeaseIT {
   }
 
   @Test
+  @Tag("long")
   void leasesNoMoreThan16MebibytesButAtLeastOneItem() {
     TestQueue large = server.queue();
     TestQueue queue = server.queue();

@@ -34,6 +34,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 
@@ -176,6 +177,7 @@ final class PartitionMovesIT {
   /// Each move finds a kept item, a join of which one part has ended, a part and a copy that wait
   /// for paused queues, and a subscription's cursor.
   @Test
+  @Tag("long")
   void keepsResultsJoinsAndSubscriptionsFromKindToKind() {
     ChainCalls calls = new ChainCalls(server.client());
     String videos = calls.keeping();

@@ -492,6 +492,7 @@ final class PushIT {
 
   @ParameterizedTest
   @ValueSource(ints = {503, 502, 504, 522})
+  @Tag("long")
   void servesATenantsHealthyUrlAndLetsAnOperatorEndTheRestOfAnother(int status) {
     AtomicBoolean repaired = new AtomicBoolean();
     List<String> accepted = new CopyOnWriteArrayList<>();
@@ -678,6 +679,7 @@ final class PushIT {
   }
 
   @Test
+  @Tag("long")
   void continuesAfterTheSettingsHaveChangedAndChangedBack() {
     PushQueue queue = pushing(toUrl().setInFlight(8));
 

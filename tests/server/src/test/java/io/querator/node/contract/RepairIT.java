@@ -69,6 +69,7 @@ final class RepairIT {
 
   @ParameterizedTest
   @EnumSource
+  @Tag("long")
   void continuesAJoinAfterItsDeadPartIsRedriven(JobNodes.Database database) {
     ChainCalls calls = JobNodes.calls(database);
     RepairCalls repair = new RepairCalls(calls);
@@ -199,6 +200,7 @@ final class RepairIT {
 
   @ParameterizedTest
   @CsvSource({"1,4,group", "4,1,group", "1,4,tenant", "4,2,tenant"})
+  @Tag("long")
   void resumesJobsAfterThePartitionCountHasChanged(int before, int after, String field) {
     ChainCalls calls = JobNodes.calls(JobNodes.Database.POSTGRES);
     RepairCalls repair = new RepairCalls(calls);

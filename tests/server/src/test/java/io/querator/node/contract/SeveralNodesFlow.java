@@ -20,6 +20,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /// Groups, unique items, priorities and limits. Run by [SeveralNodesIT].
@@ -88,6 +89,7 @@ abstract class SeveralNodesFlow extends SeveralNodes {
   }
 
   @Test
+  @Tag("long")
   void findsScheduledItemsAtTheirOldAffinityKeysAndRunsSchedulesThere() {
     TestQueue queue = queue("a");
     SpreadGroups groups = groups("b", queue);
@@ -109,6 +111,7 @@ abstract class SeveralNodesFlow extends SeveralNodes {
   }
 
   @Test
+  @Tag("long")
   void takesALargeItemToItsAffinityKeyFromEveryNode() {
     TestQueue queue = queue("a");
     var item = QueueProduceItem.newBuilder().setUtf8("x".repeat(4_900_000)).setTenant("acme");
@@ -183,6 +186,7 @@ abstract class SeveralNodesFlow extends SeveralNodes {
   }
 
   @Test
+  @Tag("long")
   void deduplicatesByUniqueKeysWhileThePartitionCountChanges() {
     TestQueue queue = queue("a");
     QueueProduceRequest.Builder request = queue.produceRequest();

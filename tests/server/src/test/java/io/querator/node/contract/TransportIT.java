@@ -19,6 +19,7 @@ import java.util.List;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -538,6 +539,7 @@ class TransportIT {
   /// With a length and without, exactly at the limit and one byte beyond.
   @ParameterizedTest
   @MethodSource("calls")
+  @Tag("long")
   void limitsBodies(Call<?, ?> call) {
     int max = call.bodyLimit().bytes();
     if (call.equals(Call.STORAGE_ITEMS_IMPORT)) {

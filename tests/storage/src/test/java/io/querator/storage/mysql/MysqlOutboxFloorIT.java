@@ -6,11 +6,13 @@ import io.querator.storage.sql.OutboxDialect;
 import io.querator.storage.sql.OutboxFloorContract;
 import java.sql.Connection;
 import java.sql.SQLException;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedClass;
 import org.junit.jupiter.params.provider.EnumSource;
 
 @ParameterizedClass
 @EnumSource(TestMysql.Kind.class)
+@Tag("long")
 final class MysqlOutboxFloorIT extends OutboxFloorContract {
   private final TestMysql.Database database;
 

@@ -44,6 +44,7 @@ import java.util.Set;
 import java.util.UUID;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 import org.postgresql.Driver;
@@ -51,6 +52,7 @@ import org.postgresql.Driver;
 /// Statements stay index scans from an empty table to two million rows, on connections that have
 /// planned them while the table was empty.
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
+@Tag("long")
 final class PostgresPlansIT {
   private static final int ROWS = 2_000_000;
   private static final int SCHEDULED = 100_000;
