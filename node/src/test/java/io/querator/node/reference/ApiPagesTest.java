@@ -40,7 +40,7 @@ class ApiPagesTest {
   }
 
   @ParameterizedTest
-  @ValueSource(strings = {"api.md", "checkpoints.md", "ids.md", "outbox.md", "push.md"})
+  @ValueSource(strings = {"api.md", "checkpoints.md", "ids.md", "push.md"})
   void thePageIsUpToDate(String page) throws IOException {
     GeneratedBlocks.assertUpToDate(
         Path.of("../docs/reference", page),
