@@ -37,7 +37,7 @@ export interface QueueOptions {
   dropExpired?: boolean;
   /** Replaces the queue's tags, which are for your own use. */
   tags?: Readonly<Record<string, string>>;
-  /** How long completed and dead items are kept, with their results. Default: not at all. */
+  /** How long completed, dead and cancelled items are kept, with results. Default: not at all. */
   keepMs?: number;
   /** The new queue has no workers. Its items are copied to the queues that `subscribe`. */
   topic?: boolean;

@@ -151,7 +151,7 @@ class ClientMethods:
         - `flow`: replaces all limits and tenant rules. Paused tenants stay paused; `set_flow` resumes them.
         - `drop_expired`: deletes expired items instead of dead-lettering them. Default: false.
         - `tags`: replaces the queue's tags, which are for your own use.
-        - `keep`: how long completed and dead items are kept, with their results. Default: not at all.
+        - `keep`: how long completed, dead and cancelled items are kept, with results. Default: not at all.
         - `topic`: the new queue has no workers. Its items are copied to the queues that `subscribe`.
         """
         durations = {

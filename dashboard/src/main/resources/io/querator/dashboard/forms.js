@@ -31,7 +31,7 @@ const limits = (values, defaults) => html`
   ${field('retry_delay', 'Retry after', text(values, 'retry_delay', { placeholder: defaults?.retry_delay }), 'the longest back-off after the first failure')}
   ${field('retry_factor', 'Factor', text(values, 'retry_factor', { placeholder: defaults?.retry_factor }), 'how much the back-off grows with each failure')}
   ${field('retry_delay_max', 'At most', text(values, 'retry_delay_max', { placeholder: defaults?.retry_delay_max }))}
-  ${field('keep', 'Keep', text(values, 'keep', { placeholder: 'nothing' }), 'how long completed and dead items are kept, with their results')}`;
+  ${field('keep', 'Keep', text(values, 'keep', { placeholder: 'nothing' }), 'how long completed, dead and cancelled items are kept, with results')}`;
 
 export function newQueue() {
   const allowed = places('queues.create');

@@ -117,7 +117,7 @@ final class QueueOptions {
       names = "--keep",
       paramLabel = "TIME",
       description =
-          "how long completed and dead items are kept, with their results; new queues: 0s")
+          "how long completed, dead and cancelled items are kept, with results; new queues: 0s")
   private @Nullable Duration keep;
 
   @Option(
