@@ -75,6 +75,7 @@ final class Watcher {
     told.ifPresent(page -> {
       long at = clock.getAsLong();
       page.path("partitions").forEach(partition -> takePartition(partition, name, at));
+      takeCutOffs(page.path("nodes"), at);
       takeFailovers(page);
     });
     cluster
@@ -94,6 +95,17 @@ final class Watcher {
       Entry.Owner owner = new Entry.Owner(at, seenBy, key, node, epoch);
       owners.put(key, owner);
       history.add(owner);
+    }
+  }
+
+  private void takeCutOffs(JsonNode members, long at) {
+    List<JsonNode> cutOff =
+        members
+            .valueStream()
+            .filter(member -> !member.required("storage_reachable").asBoolean())
+            .toList();
+    if (cutOff.size() < members.size()) {
+      cutOff.forEach(member -> history.add(new Entry.CutOff(at, member.required("name").asText())));
     }
   }
 

@@ -21,6 +21,9 @@ final class Evidence {
   /// stopped waiting for it.
   private static final long AFTER_NANOS = 2_000_000_000L;
 
+  /// How long a node keeps trying to learn the outcome of a commit.
+  private static final long COMMIT_TIMEOUT_NANOS = 10_000_000_000L;
+
   private static final long NANOS_PER_MILLI = 1_000_000;
 
   /// Faults by which a node that has a call, or its answer, is out of reach without a word.
@@ -54,6 +57,7 @@ final class Evidence {
   private final List<Entry.Overrun> overruns = new ArrayList<>();
   private final List<Entry.Standstill> standstills = new ArrayList<>();
   private final List<Entry.Fault> faults = new ArrayList<>();
+  private final List<Entry.CutOff> cutOffs = new ArrayList<>();
   private final List<Entry.Failover> failovers = new ArrayList<>();
   private final Set<String> drained = new HashSet<>();
   private boolean clocksMoved;
@@ -112,6 +116,7 @@ final class Evidence {
       case Entry.Overrun overrun -> overruns.add(overrun);
       case Entry.Standstill standstill -> standstills.add(standstill);
       case Entry.Fault fault -> faults.add(fault);
+      case Entry.CutOff cutOff -> cutOffs.add(cutOff);
       case Entry.Failover failover -> failovers.add(failover);
       case Entry.Drained one -> drained.add(one.queue());
       case Entry.Lag _, Entry.LossReport _, Entry.Pause _ -> {} // see RollbackRules
@@ -296,6 +301,14 @@ final class Evidence {
         .filter(failover -> failover.node().equals(node))
         .filter(failover -> !failover.cause().equals(Entry.Failover.LEFT))
         .anyMatch(failover -> overlaps(failover.span(), from, to));
+  }
+
+  /// Whether a commit from the time when the node was cut off can have ended between two moments.
+  /// This can be well after the fault, because the nodes reconnect at different times.
+  boolean wasCutOff(String node, long from, long to) {
+    return cutOffs.stream()
+        .filter(cutOff -> cutOff.node().equals(node))
+        .anyMatch(cutOff -> cutOff.at() <= to && cutOff.at() + COMMIT_TIMEOUT_NANOS >= from);
   }
 
   /// Whether `span`, or the short time after it, overlaps the time between two moments.

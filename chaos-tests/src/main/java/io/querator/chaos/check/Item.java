@@ -147,6 +147,7 @@ final class Item {
       case Entry.Overrun overrun -> overrun.span().start();
       case Entry.Standstill standstill -> standstill.span().start();
       case Entry.Fault fault -> fault.span().start();
+      case Entry.CutOff cutOff -> cutOff.at();
       case Entry.Failover failover -> failover.span().start();
       case Entry.Owner owner -> owner.at();
       case Entry.Fenced fenced -> fenced.at();

@@ -29,6 +29,7 @@ import org.jspecify.annotations.Nullable;
   @JsonSubTypes.Type(value = Entry.Fault.class, name = "fault"),
   @JsonSubTypes.Type(value = Entry.Owner.class, name = "owner"),
   @JsonSubTypes.Type(value = Entry.Fenced.class, name = "fenced"),
+  @JsonSubTypes.Type(value = Entry.CutOff.class, name = "cut-off"),
   @JsonSubTypes.Type(value = Entry.Failover.class, name = "failover"),
   @JsonSubTypes.Type(value = Entry.Rest.class, name = "rest"),
   @JsonSubTypes.Type(value = Entry.Scheduled.class, name = "scheduled"),
@@ -266,6 +267,10 @@ public sealed interface Entry {
   /// A node told how many of its commits the database has refused since it started, because the
   /// partition had another owner by then.
   record Fenced(long at, String node, long total) implements Entry {}
+
+  /// The cluster reported that a node could not reach the database while another node could. It
+  /// then moves that node's partitions without waiting for their release.
+  record CutOff(long at, String node) implements Entry {}
 
   /// The cluster took a node's partitions from it.
   ///

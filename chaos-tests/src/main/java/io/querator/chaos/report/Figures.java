@@ -126,6 +126,7 @@ public record Figures(
             Entry.Fault _,
             Entry.Owner _,
             Entry.Fenced _,
+            Entry.CutOff _,
             Entry.Failover _,
             Entry.Scheduled _,
             Entry.Lag _,

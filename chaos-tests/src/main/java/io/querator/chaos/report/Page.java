@@ -86,6 +86,7 @@ final class Page {
           Entry.Standstill _,
           Entry.Fault _,
           Entry.Fenced _,
+          Entry.CutOff _,
           Entry.Failover _,
           Entry.Setup _,
           Entry.Queue _,
@@ -250,6 +251,7 @@ final class Page {
           case Entry.Standstill standstill -> standstill.span();
           case Entry.Fault fault -> fault.span();
           case Entry.Owner owner -> new Span(owner.at(), owner.at());
+          case Entry.CutOff cutOff -> new Span(cutOff.at(), cutOff.at());
           case Entry.Failover failover -> failover.span();
           case Entry.Fenced fenced -> new Span(fenced.at(), fenced.at());
           case Entry.Lag lag -> lag.span();

@@ -252,6 +252,20 @@ class CheckerTest extends WrittenHistory {
   }
 
   @Test
+  void passesAFencedCommitOnlyShortlyAfterItsNodeWasCutOff() {
+    history.add(new Entry.Fenced(4_000 * MILLI, "n1", 0));
+    history.add(new Entry.Fenced(12_000 * MILLI, "n1", 7));
+    history.add(new Entry.CutOff(MILLI, "n2"));
+    assertThat(broken()).containsExactly(Rule.NOBODY_IS_FENCED_BY_A_PLANNED_MOVE);
+
+    history.add(new Entry.CutOff(MILLI, "n1"));
+    assertThat(broken()).isEmpty();
+
+    history.add(new Entry.Fenced(13_000 * MILLI, "n1", 8));
+    assertThat(broken()).containsExactly(Rule.NOBODY_IS_FENCED_BY_A_PLANNED_MOVE);
+  }
+
+  @Test
   void passesACommitOfANodeThatWasNotHeardOf() {
     history.add(new Entry.Failover(span(1, 2), "n1", "silent"));
     history.add(new Entry.Fenced(3 * MILLI, "n1", 1));
