@@ -27,7 +27,7 @@ import io.querator.storage.item.ItemExtra;
 import io.querator.storage.item.ItemHead;
 import io.querator.storage.item.StoredItem;
 import io.querator.storage.job.JobPhase;
-import io.querator.storage.state.tenant.KeptTenantRecord;
+import io.querator.storage.state.KeptTenantRecord;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Collections;

@@ -21,9 +21,8 @@ import java.util.Optional;
 ///   [LocationRecord], or 0 if the queue has no `keep`
 /// @param nestedQueues the queues to which parts in this partition have sent parts of their own
 /// @param indexedFrom the position number from which every kept row with a tenant has a
-///   [io.querator.storage.state.tenant.KeptTenantRecord]. Versions before 0.5.0 drop this field
-///   when they add or delete a kept row, so 0 means that records may be missing, or may have
-///   outlived their rows
+///   [KeptTenantRecord]. Versions before 0.5.0 drop this field when they add or delete a kept row,
+///   so 0 means that records may be missing, or may have outlived their rows
 /// @param tenantKeys whether such records are known to have been written
 public record ChainSummary(
     long kept,

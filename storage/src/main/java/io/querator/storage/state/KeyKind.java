@@ -42,7 +42,7 @@ public enum KeyKind implements StoredKind {
   /// See [io.querator.storage.state.redrive.RetainedJobRecord].
   RETAINED_JOB('\0', 0xFFFF_FFFB),
 
-  /// See [io.querator.storage.state.tenant.KeptTenantRecord].
+  /// See [KeptTenantRecord].
   KEPT_TENANT('t', 0xFFFF_FFF8),
 
   /// See [io.querator.storage.state.cancel.CancelledJobRecord].

@@ -1,9 +1,6 @@
-package io.querator.storage.state.tenant;
+package io.querator.storage.state;
 
 import io.querator.storage.job.JobPhase;
-import io.querator.storage.state.KeyEntry;
-import io.querator.storage.state.KeyHash;
-import io.querator.storage.state.KeyKind;
 import java.util.List;
 
 /// Leads from a tenant to one of its kept rows. The hash consists of a prefix, 30 bits of the hash
