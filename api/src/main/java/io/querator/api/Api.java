@@ -20,7 +20,7 @@ import java.util.function.Supplier;
 /// ```
 public final class Api {
   private final CallHandlers handlers;
-  private final FeatureGate features;
+  private final FeatureCheck features;
   private final Policy policy;
   private final AtomicInteger inFlight = new AtomicInteger();
 
@@ -32,7 +32,7 @@ public final class Api {
   public record Policy(
       Runnable servingCheck, int callsMax, CallObserver metrics, AccessObserver audit) {}
 
-  public Api(CallHandlers handlers, FeatureGate features, Policy policy) {
+  public Api(CallHandlers handlers, FeatureCheck features, Policy policy) {
     this.handlers = handlers;
     this.features = features;
     this.policy = policy;

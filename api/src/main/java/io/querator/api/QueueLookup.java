@@ -1,6 +1,5 @@
 package io.querator.api;
 
-import io.querator.api.field.Texts;
 import io.querator.client.Limits;
 import io.querator.client.Permission;
 import io.querator.client.RefusalCode;

@@ -1,15 +1,11 @@
 package io.querator.api;
 
 import io.querator.access.AccessRefusal;
-import io.querator.api.quota.QuotaKind;
-import io.querator.api.quota.Quotas;
 import io.querator.client.RefusalCode;
 import io.querator.client.ReplyCode;
 import io.querator.client.message.Reply;
 import io.querator.queue.Outcome;
 import io.querator.queue.Outcome.Reason;
-import io.querator.service.AdmissionRules;
-import io.querator.service.AdmissionRules.Obstacle;
 import io.querator.service.catalog.DefinitionResult;
 import java.util.LinkedHashMap;
 import java.util.Map;
@@ -147,16 +143,6 @@ public final class Refusals {
   /// @param note the operator's reason for the pause, or empty
   public static ReplyException paused(String note) {
     return retry(RefusalCode.PAUSED, "queue is paused" + (note.isEmpty() ? "" : "; " + note));
-  }
-
-  /// @throws ReplyException if the queue has not accepted the items
-  public static void checkAdmitted(AdmissionRules.Decision decision) {
-    switch (decision.obstacle()) {
-      case null -> {}
-      case Obstacle.Paused(var note) -> throw paused(note);
-      case Obstacle.QuotaFull(var namespace, var itemsMax) ->
-          throw Quotas.exceeded(namespace, itemsMax, QuotaKind.ITEMS);
-    }
   }
 
   /// Returns the error for a call that needs the catalogue while it cannot be read.

@@ -58,12 +58,12 @@ public class ReplyException extends RuntimeException {
   }
 
   /// Whether the client may be told to retry. That includes the report of a deleted queue, because
-  /// the [DeletionCheck] has yet to confirm it.
+  /// the `DeletionCheck` has yet to confirm it.
   public boolean mayBeRetried() {
     return code == ReplyCode.RETRY_REQUEST || saysDeleted();
   }
 
-  boolean saysDeleted() {
+  public boolean saysDeleted() {
     return why().equals(Optional.of(RefusalCode.DELETED));
   }
 

@@ -3,6 +3,7 @@ package io.querator.api;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.querator.api.wiring.FeatureGate;
 import io.querator.client.Call;
 import io.querator.client.ReplyCode;
 import io.querator.client.message.QueueClearRequest;

@@ -12,6 +12,7 @@ import static com.tngtech.archunit.core.domain.properties.HasOwner.Predicates.Wi
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.classes;
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.fields;
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.noClasses;
+import static com.tngtech.archunit.library.dependencies.SlicesRuleDefinition.slices;
 
 import com.tngtech.archunit.base.DescribedPredicate;
 import com.tngtech.archunit.core.domain.JavaAccess;
@@ -22,10 +23,11 @@ import com.tngtech.archunit.junit.AnalyzeClasses;
 import com.tngtech.archunit.junit.ArchTag;
 import com.tngtech.archunit.junit.ArchTest;
 import com.tngtech.archunit.lang.ArchRule;
+import com.tngtech.archunit.library.dependencies.SliceAssignment;
+import com.tngtech.archunit.library.dependencies.SliceIdentifier;
 import io.querator.access.AccessRefusal;
 import io.querator.access.Rights;
 import io.querator.api.Caller;
-import io.querator.api.Wiring;
 import io.querator.queue.InspectCommand;
 import io.querator.queue.turn.ItemMoves;
 import io.querator.service.routing.PartitionSlot;
@@ -81,6 +83,24 @@ final class ArchitectureTest {
     return DescribedPredicate.describe(
         "is " + type.getSimpleName() + "." + names,
         access -> access.getTargetOwner().isAssignableTo(type) && access.getName().matches(names));
+  }
+
+  /// Makes a slice of each package of a module, including its root package.
+  private static SliceAssignment packagesOf(String module) {
+    DescribedPredicate<JavaClass> inModule = resideInAPackage(module);
+    return new SliceAssignment() {
+      @Override
+      public SliceIdentifier getIdentifierOf(JavaClass type) {
+        return inModule.test(type)
+            ? SliceIdentifier.of(type.getPackageName())
+            : SliceIdentifier.ignore();
+      }
+
+      @Override
+      public String getDescription() {
+        return module;
+      }
+    };
   }
 
   @ArchTest
@@ -296,14 +316,10 @@ final class ArchitectureTest {
               "org.apache.hc..",
               "java.net.http..");
 
-  /// A handler gets what it uses through its constructor.
+  /// A handler gets what it uses through its constructor, so it does not know `api.wiring`.
   @ArchTest
-  static final ArchRule HANDLERS_DO_NOT_KNOW_THEIR_WIRING =
-      noClasses()
-          .that()
-          .resideInAPackage(API)
-          .should()
-          .dependOnClassesThat(equivalentTo(Wiring.class));
+  static final ArchRule THE_PACKAGES_OF_THE_API_FORM_NO_CYCLE =
+      slices().assignedFrom(packagesOf(API)).should().beFreeOfCycles();
 
   /// A connector is a further protocol or integration.
   @ArchTest

@@ -3,7 +3,7 @@ package io.querator.api.checkpoint;
 import com.fasterxml.jackson.core.JsonFactory;
 import com.fasterxml.jackson.core.JsonParser;
 import com.fasterxml.jackson.core.JsonToken;
-import io.querator.api.field.Texts;
+import io.querator.api.Texts;
 import io.querator.client.Text;
 import io.querator.client.message.Checkpoint;
 import java.io.IOException;

@@ -2,8 +2,6 @@ package io.querator.api.codec;
 
 import static java.util.Objects.requireNonNull;
 
-import io.querator.api.Hint;
-
 /// A request body that cannot be decoded: the client's mistake, answered with 455.
 ///
 /// The message begins with `proto:` and is meant for the client. It carries no stack trace, as

@@ -3,7 +3,6 @@ package io.querator.api.codec;
 import com.fasterxml.jackson.core.JsonLocation;
 import com.fasterxml.jackson.core.JsonParser;
 import com.fasterxml.jackson.core.JsonToken;
-import io.querator.api.Hint;
 import java.io.IOException;
 import java.util.HashSet;
 import java.util.Locale;

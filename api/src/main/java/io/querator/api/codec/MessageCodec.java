@@ -15,7 +15,6 @@ import com.google.protobuf.InvalidProtocolBufferException;
 import com.google.protobuf.Message;
 import com.google.protobuf.Parser;
 import com.google.protobuf.UnsafeByteOperations;
-import io.querator.api.Hint;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.io.UncheckedIOException;

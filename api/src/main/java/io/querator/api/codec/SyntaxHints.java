@@ -2,7 +2,6 @@ package io.querator.api.codec;
 
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.core.io.JsonEOFException;
-import io.querator.api.Hint;
 
 /// What is probably wrong with a body that is no JSON: what shells, editors and other notations
 /// make of it.

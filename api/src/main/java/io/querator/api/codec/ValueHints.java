@@ -1,7 +1,6 @@
 package io.querator.api.codec;
 
 import com.fasterxml.jackson.core.JsonToken;
-import io.querator.api.Hint;
 
 /// What a field takes, for those who gave it something else.
 final class ValueHints {

@@ -2,7 +2,7 @@ package io.querator.api.dead;
 
 import io.querator.api.RequestContext;
 import io.querator.api.field.Deadlines;
-import io.querator.api.item.ItemSearches;
+import io.querator.api.job.ItemSearches;
 import io.querator.api.job.JobRoutes;
 import io.querator.client.message.QueueRedriveRequest;
 import io.querator.queue.ItemId;

@@ -1,9 +1,9 @@
 package io.querator.api.dead;
 
 import io.querator.api.Refusals;
+import io.querator.api.Texts;
 import io.querator.api.field.Durations;
-import io.querator.api.field.Texts;
-import io.querator.api.item.ItemSearches;
+import io.querator.api.job.ItemSearches;
 import io.querator.client.Limits;
 import io.querator.client.Text;
 import io.querator.client.message.QueueRedriveRequest;

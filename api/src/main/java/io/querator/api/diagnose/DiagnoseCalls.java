@@ -60,7 +60,8 @@ public final class DiagnoseCalls {
             new MemoryReasons(service.member().node(), routes, pools),
             new WorkerReasons(
                 summaries,
-                new SearchItemsHandler(queues, deadlines, routes, service.stats()),
+                new SearchItemsHandler(
+                    queues, deadlines, routes, service.stats(), ExplainHandler::overview),
                 records),
             records,
             giveBacks);

@@ -17,6 +17,7 @@ import io.querator.client.message.QueueExplainRequest;
 import io.querator.client.message.QueueExplainResponse;
 import io.querator.client.message.QueueItem;
 import io.querator.client.message.QueueLineup;
+import io.querator.client.message.QueueOverview;
 import io.querator.client.message.QueueReason;
 import io.querator.client.message.StorageItem;
 import io.querator.client.message.StorageItemsFindRequest;
@@ -132,9 +133,15 @@ public record ExplainHandler(
     return answer.build();
   }
 
+  /// Returns the overview line of one queue.
+  public static QueueOverview overview(
+      QueueLookup queues, ServedQueue queue, QueueStats known, CallAccess access) {
+    return lines(queues, queue, known, access).line(queue).build();
+  }
+
   /// Prepares the overview line of one queue. This also reads the statistics of its dead-letter
   /// queue, because the line includes the number of dead items.
-  public static OverviewLines lines(
+  static OverviewLines lines(
       QueueLookup queues, ServedQueue queue, QueueStats known, CallAccess access) {
     NodeService service = queues.service();
     Collection<ServedQueue> shown = queues.shown(access);

@@ -1,6 +1,6 @@
 package io.querator.api.diagnose;
 
-import io.querator.api.field.Texts;
+import io.querator.api.Texts;
 import io.querator.client.Text;
 import java.time.Duration;
 import java.util.List;

@@ -1,6 +1,7 @@
 package io.querator.api.field;
 
 import io.querator.api.Refusals;
+import io.querator.api.Texts;
 import io.querator.client.Limits;
 import io.querator.client.message.QueueCheckpointRequest;
 import io.querator.client.message.QueueRedriveRequest;

@@ -2,6 +2,7 @@ package io.querator.api.field;
 
 import io.querator.api.Refusals;
 import io.querator.api.ReplyException;
+import io.querator.api.Texts;
 import io.querator.client.Limits;
 import io.querator.client.message.QueueInfo;
 import io.querator.storage.catalog.FailureHandler;

@@ -1,7 +1,6 @@
 package io.querator.api.field;
 
 import io.querator.api.Refusals;
-import io.querator.api.queue.QueueFlows;
 import io.querator.client.message.QueueInfo;
 import io.querator.storage.catalog.QueueDefinition.Flow;
 import io.querator.storage.item.Subqueue;

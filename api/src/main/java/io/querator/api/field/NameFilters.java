@@ -1,6 +1,5 @@
 package io.querator.api.field;
 
-import io.querator.api.work.ItemFlows;
 import io.querator.service.Queues;
 import io.querator.service.ServedQueue;
 import io.querator.service.browse.ItemFilter;

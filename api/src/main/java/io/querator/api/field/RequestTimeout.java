@@ -1,8 +1,8 @@
 package io.querator.api.field;
 
-import io.querator.api.Hint;
 import io.querator.api.Refusals;
 import io.querator.api.ReplyException;
+import io.querator.api.codec.Hint;
 import io.querator.client.GoDuration;
 import io.querator.client.InvalidDurationException;
 import io.querator.client.Limits;

@@ -4,12 +4,13 @@ import io.querator.api.CallHandler;
 import io.querator.api.QueueLookup;
 import io.querator.api.Refusals;
 import io.querator.api.RequestContext;
+import io.querator.api.Texts;
 import io.querator.api.field.AliasFields;
 import io.querator.api.field.Deadlines;
-import io.querator.api.field.Texts;
+import io.querator.api.field.ItemFlows;
 import io.querator.api.field.Timestamps;
+import io.querator.api.quota.Admissions;
 import io.querator.api.work.ItemFields;
-import io.querator.api.work.ItemFlows;
 import io.querator.client.message.StorageItem;
 import io.querator.client.message.StorageItemsImportRequest;
 import io.querator.client.message.StorageItemsImportResponse;
@@ -47,7 +48,7 @@ public record ImportItemsHandler(QueueLookup queues, Deadlines deadlines, Admiss
     List<ImportItem> imports = new ArrayList<>(request.getItemsCount());
     request.getItemsList().forEach(item -> imports.add(given(item)));
     request.getItemsList().forEach(item -> AliasFields.check(item.getAlias(), queue));
-    Refusals.checkAdmitted(admission.decide(queue, Source.IMPORT, imports.size()));
+    Admissions.check(admission.decide(queue, Source.IMPORT, imports.size()));
     awaitPurge(queue, slot, imports, context);
     Import command = new Import(imports, Timestamps.microsUp(context.arrival()));
     List<Optional<ItemHead>> heads =

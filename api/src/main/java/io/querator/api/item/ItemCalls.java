@@ -37,13 +37,15 @@ public final class ItemCalls {
       NodeService service,
       Routes routes,
       Quotas quotas,
-      AfterOutbox afterOutbox) {
+      AfterOutbox afterOutbox,
+      SearchItemsHandler.Overview overview) {
     QueueLookup queues = new QueueLookup(service);
     Deadlines deadlines = new Deadlines(service.clock());
     DeleteItemsHandler delete = new DeleteItemsHandler(queues, deadlines, routes);
     RunItemsHandler run = new RunItemsHandler(queues, deadlines, routes);
     FindItemHandler find = new FindItemHandler(queues, deadlines, routes);
-    SearchItemsHandler search = new SearchItemsHandler(queues, deadlines, routes, service.stats());
+    SearchItemsHandler search =
+        new SearchItemsHandler(queues, deadlines, routes, service.stats(), overview);
     WaitHandler wait = new WaitHandler(queues, deadlines, routes, quotas, afterOutbox);
     PartsHandler parts = new PartsHandler(queues, deadlines, routes);
     ItemReader items = service.items();

@@ -4,9 +4,9 @@ import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.querator.api.Refusals;
+import io.querator.api.Texts;
 import io.querator.api.field.Durations;
-import io.querator.api.field.Texts;
-import io.querator.api.work.ItemFlows;
+import io.querator.api.field.ItemFlows;
 import io.querator.client.GoDuration;
 import io.querator.client.Limits;
 import io.querator.client.MessageId;

@@ -6,6 +6,7 @@ import io.querator.api.Refusals;
 import io.querator.api.RequestContext;
 import io.querator.api.field.Deadlines;
 import io.querator.api.field.NameFilters;
+import io.querator.api.job.ItemSearches;
 import io.querator.client.Limits;
 import io.querator.client.Text;
 import io.querator.client.message.StorageItem;

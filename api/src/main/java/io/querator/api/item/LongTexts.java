@@ -1,6 +1,6 @@
 package io.querator.api.item;
 
-import io.querator.api.field.Texts;
+import io.querator.api.Texts;
 import io.querator.client.Text;
 
 /// Bounds the long texts in a summary of many items, each of whose fields may have megabytes. Texts

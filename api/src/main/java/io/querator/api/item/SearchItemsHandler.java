@@ -1,16 +1,18 @@
 package io.querator.api.item;
 
+import io.querator.api.CallAccess;
 import io.querator.api.CallHandler;
 import io.querator.api.QueueLookup;
 import io.querator.api.Refusals;
 import io.querator.api.RequestContext;
-import io.querator.api.diagnose.ExplainHandler;
 import io.querator.api.field.Deadlines;
 import io.querator.api.field.NameFilters;
+import io.querator.api.job.ItemSearches;
 import io.querator.api.route.PartitionCall;
 import io.querator.api.route.Routes;
 import io.querator.client.Call;
 import io.querator.client.message.FoundItem;
+import io.querator.client.message.QueueOverview;
 import io.querator.client.message.StorageItemsSearchRequest;
 import io.querator.client.message.StorageItemsSearchResponse;
 import io.querator.queue.ItemId;
@@ -47,12 +49,23 @@ public final class SearchItemsHandler
   private static final Duration PAGE_SCAN = Duration.ofSeconds(2);
 
   private final ClusterStats clusterStats;
+  private final Overview overview;
   private final QueueLookup queues;
   private final Deadlines deadlines;
   private final PartitionCall<StorageItemsSearchRequest, StorageItemsSearchResponse> partition;
 
+  /// Computes the statistics and notices of a queue, which each response includes.
+  public interface Overview {
+    QueueOverview of(QueueLookup queues, ServedQueue queue, QueueStats stats, CallAccess access);
+  }
+
   public SearchItemsHandler(
-      QueueLookup queues, Deadlines deadlines, Routes routes, ClusterStats clusterStats) {
+      QueueLookup queues,
+      Deadlines deadlines,
+      Routes routes,
+      ClusterStats clusterStats,
+      Overview overview) {
+    this.overview = overview;
     this.clusterStats = clusterStats;
     this.queues = queues;
     this.deadlines = deadlines;
@@ -85,7 +98,7 @@ public final class SearchItemsHandler
                 ? searchSorted(queue, query, empty, context)
                 : search(queue, query, from, empty, context);
     return answer
-        .setFigures(ExplainHandler.lines(queues, queue, stats, context.access()).line(queue))
+        .setFigures(overview.of(queues, queue, stats, context.access()))
         .setNamespace(queue.record().namespace())
         .build();
   }

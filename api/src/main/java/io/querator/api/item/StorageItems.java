@@ -6,7 +6,6 @@ import static java.util.Objects.requireNonNull;
 import com.google.protobuf.UnsafeByteOperations;
 import io.querator.api.CallMemory;
 import io.querator.api.field.Timestamps;
-import io.querator.api.job.JobMessages;
 import io.querator.api.work.ItemFields;
 import io.querator.client.message.FoundItem;
 import io.querator.client.message.StorageItem;

@@ -11,7 +11,7 @@ import io.querator.api.field.AliasFields;
 import io.querator.api.field.Deadlines;
 import io.querator.api.field.Durations;
 import io.querator.api.field.KeepFields;
-import io.querator.api.job.JobMessages;
+import io.querator.api.job.ItemSearches;
 import io.querator.api.job.JobRoutes;
 import io.querator.api.outbox.AfterOutbox;
 import io.querator.api.quota.NamespaceQuota;

@@ -4,7 +4,6 @@ import io.querator.api.Refusals;
 import io.querator.api.RequestContext;
 import io.querator.api.field.AliasFields;
 import io.querator.api.field.Deadlines;
-import io.querator.api.item.ItemSearches;
 import io.querator.cluster.Release;
 import io.querator.queue.ItemId;
 import io.querator.queue.Outcome;

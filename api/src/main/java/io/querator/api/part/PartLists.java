@@ -5,7 +5,7 @@ import io.querator.api.MovedException;
 import io.querator.api.QueueLookup;
 import io.querator.api.RequestContext;
 import io.querator.api.field.Deadlines;
-import io.querator.api.item.ItemSearches;
+import io.querator.api.job.ItemSearches;
 import io.querator.api.job.JobRoutes;
 import io.querator.api.route.PartitionHandler;
 import io.querator.client.message.QueuePart;

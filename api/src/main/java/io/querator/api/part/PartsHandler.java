@@ -7,7 +7,7 @@ import io.querator.api.Refusals;
 import io.querator.api.ReplyException;
 import io.querator.api.RequestContext;
 import io.querator.api.field.Deadlines;
-import io.querator.api.item.ItemSearches;
+import io.querator.api.job.ItemSearches;
 import io.querator.api.job.JobRoutes;
 import io.querator.api.route.PartitionCall;
 import io.querator.api.route.Routes;

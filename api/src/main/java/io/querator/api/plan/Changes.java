@@ -6,7 +6,7 @@ import com.google.protobuf.Message;
 import com.google.protobuf.Timestamp;
 import io.querator.api.Refusals;
 import io.querator.api.ReplyException;
-import io.querator.api.field.Texts;
+import io.querator.api.Texts;
 import io.querator.client.Text;
 import io.querator.client.message.PlannedChange;
 import io.querator.client.message.StringMap;

@@ -5,7 +5,7 @@ import static java.util.Objects.requireNonNull;
 import com.google.protobuf.Message;
 import io.querator.api.CallAccess;
 import io.querator.api.CallHandler;
-import io.querator.api.FeatureGate;
+import io.querator.api.FeatureCheck;
 import io.querator.api.QueueLookup;
 import io.querator.api.Refusals;
 import io.querator.api.ReplyException;
@@ -43,7 +43,7 @@ public final class PlanHandler implements CallHandler<QueuesPlanRequest, QueuesP
 
   private final NodeService service;
   private final Quotas quotas;
-  private final FeatureGate features;
+  private final FeatureCheck features;
   private final List<Kind<?>> kinds;
 
   private record Kind<Q extends Message>(
@@ -64,16 +64,17 @@ public final class PlanHandler implements CallHandler<QueuesPlanRequest, QueuesP
       return this;
     }
 
-    public PlanHandler build(NodeService service, Quotas quotas) {
-      return new PlanHandler(service, quotas, kinds);
+    public PlanHandler build(NodeService service, Quotas quotas, FeatureCheck features) {
+      return new PlanHandler(service, quotas, features, kinds);
     }
   }
 
-  private PlanHandler(NodeService service, Quotas quotas, List<Kind<?>> kinds) {
+  private PlanHandler(
+      NodeService service, Quotas quotas, FeatureCheck features, List<Kind<?>> kinds) {
     this.service = service;
     this.quotas = quotas;
     this.kinds = List.copyOf(kinds);
-    features = FeatureGate.of(service);
+    this.features = features;
   }
 
   @Override

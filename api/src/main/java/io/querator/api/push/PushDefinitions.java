@@ -1,7 +1,7 @@
 package io.querator.api.push;
 
 import io.querator.api.Refusals;
-import io.querator.api.queue.QueueFlows;
+import io.querator.api.field.QueueFlows;
 import io.querator.client.GoDuration;
 import io.querator.client.message.Push;
 import io.querator.storage.catalog.FlowLimit;

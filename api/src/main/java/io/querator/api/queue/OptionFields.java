@@ -1,7 +1,7 @@
 package io.querator.api.queue;
 
 import io.querator.api.Refusals;
-import io.querator.api.field.Texts;
+import io.querator.api.Texts;
 import io.querator.client.Limits;
 import io.querator.client.Text;
 import io.querator.client.message.QueueInfo;

@@ -1,9 +1,9 @@
 package io.querator.api.schedule;
 
 import io.querator.api.Refusals;
+import io.querator.api.Texts;
 import io.querator.api.field.Durations;
 import io.querator.api.field.HiddenCharacters;
-import io.querator.api.field.Texts;
 import io.querator.api.work.ItemHeaders;
 import io.querator.api.work.ProduceHandler;
 import io.querator.client.Limits;

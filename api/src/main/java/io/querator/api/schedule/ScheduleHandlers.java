@@ -11,6 +11,7 @@ import io.querator.api.field.AliasFields;
 import io.querator.api.field.Deadlines;
 import io.querator.api.plan.PlanHandler;
 import io.querator.api.push.PushRoutes;
+import io.querator.api.quota.Admissions;
 import io.querator.api.quota.Quotas;
 import io.querator.api.route.Address;
 import io.querator.api.route.Routes;
@@ -148,7 +149,7 @@ public record ScheduleHandlers(
   private SchedulesRunResponse runWithinQuota(ScheduleRequest request, RequestContext context) {
     ServedQueue queue = checkRun(request, context);
     quotas.checkCall(queue.record().namespace());
-    Refusals.checkAdmitted(admission.decide(queue, Source.PRODUCE, 1));
+    Admissions.check(admission.decide(queue, Source.PRODUCE, 1));
     return run(request, context);
   }
 
@@ -160,7 +161,7 @@ public record ScheduleHandlers(
   private ServedQueue checkRun(ScheduleRequest request, RequestContext context) {
     ServedQueue queue = queues.find(request.getQueueName(), context.access());
     ScheduleChecks.name(request.getName());
-    Refusals.checkAdmitted(admission.decide(queue, Source.PRODUCE, 0));
+    Admissions.check(admission.decide(queue, Source.PRODUCE, 0));
     return queue;
   }
 

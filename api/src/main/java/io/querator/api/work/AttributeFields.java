@@ -3,6 +3,7 @@ package io.querator.api.work;
 import com.google.protobuf.UnsafeByteOperations;
 import io.querator.api.Refusals;
 import io.querator.api.ReplyException;
+import io.querator.api.field.ItemFlows;
 import io.querator.client.Limits;
 import io.querator.client.Text;
 import io.querator.client.message.ItemAttribute;

@@ -1,6 +1,7 @@
 package io.querator.api.work;
 
 import io.querator.api.Refusals;
+import io.querator.api.field.RefusedIds;
 import io.querator.client.Limits;
 import io.querator.client.message.Reply;
 import io.querator.queue.ItemId;

@@ -5,6 +5,7 @@ import io.querator.api.QueueLookup;
 import io.querator.api.Refusals;
 import io.querator.api.RequestContext;
 import io.querator.api.field.Deadlines;
+import io.querator.api.field.RefusedIds;
 import io.querator.api.field.RequestTimeout;
 import io.querator.client.message.QueueCompleteRequest;
 import io.querator.client.message.Reply;

@@ -5,9 +5,11 @@ import io.querator.api.QueueLookup;
 import io.querator.api.Refusals;
 import io.querator.api.ReplyException;
 import io.querator.api.RequestContext;
+import io.querator.api.Texts;
 import io.querator.api.field.AliasFields;
-import io.querator.api.field.Texts;
+import io.querator.api.field.RefusedIds;
 import io.querator.api.push.PushRoutes;
+import io.querator.api.quota.Admissions;
 import io.querator.client.Limits;
 import io.querator.client.ReplyCode;
 import io.querator.client.message.QueueDone;
@@ -181,7 +183,7 @@ record FollowUps(QueueLookup queues, AdmissionRules admission, InstantSource clo
       items.forEach(item -> added.merge(of(item).queue.record().namespace(), 1, Integer::sum));
       for (ServedQueue queue : items.stream().map(item -> of(item).queue).distinct().toList()) {
         int count = Math.max(0, added.getOrDefault(queue.record().namespace(), 0));
-        Refusals.checkAdmitted(admission.decide(queue, Source.FOLLOW_UP, count));
+        Admissions.check(admission.decide(queue, Source.FOLLOW_UP, count));
       }
     }
 

@@ -2,6 +2,7 @@ package io.querator.api.work;
 
 import io.querator.api.Refusals;
 import io.querator.api.ReplyException;
+import io.querator.api.field.ItemFlows;
 import io.querator.client.Limits;
 import io.querator.client.SqsFields;
 import io.querator.client.Text;

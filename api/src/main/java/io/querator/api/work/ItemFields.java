@@ -2,6 +2,7 @@ package io.querator.api.work;
 
 import io.querator.api.Refusals;
 import io.querator.api.field.AliasFields;
+import io.querator.api.field.ItemFlows;
 import io.querator.api.field.Timestamps;
 import io.querator.client.MessageId;
 import io.querator.client.message.QueueLeaseItem;

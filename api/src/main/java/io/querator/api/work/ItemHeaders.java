@@ -1,8 +1,8 @@
 package io.querator.api.work;
 
 import io.querator.api.Refusals;
+import io.querator.api.Texts;
 import io.querator.api.TraceParent;
-import io.querator.api.field.Texts;
 import io.querator.client.Limits;
 import io.querator.client.Text;
 import io.querator.client.message.QueueProduceItem;

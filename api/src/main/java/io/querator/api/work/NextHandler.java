@@ -6,6 +6,7 @@ import io.querator.api.Refusals;
 import io.querator.api.ReplyException;
 import io.querator.api.RequestContext;
 import io.querator.api.field.Deadlines;
+import io.querator.api.field.RefusedIds;
 import io.querator.api.field.RequestTimeout;
 import io.querator.api.field.Timestamps;
 import io.querator.api.route.Address;

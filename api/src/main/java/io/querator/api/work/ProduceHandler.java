@@ -6,13 +6,15 @@ import io.querator.api.QueueLookup;
 import io.querator.api.Refusals;
 import io.querator.api.ReplyException;
 import io.querator.api.RequestContext;
+import io.querator.api.Texts;
 import io.querator.api.field.AliasFields;
 import io.querator.api.field.Deadlines;
 import io.querator.api.field.Durations;
+import io.querator.api.field.ItemFlows;
 import io.querator.api.field.RequestTimeout;
-import io.querator.api.field.Texts;
 import io.querator.api.field.Timestamps;
 import io.querator.api.push.PushRoutes;
+import io.querator.api.quota.Admissions;
 import io.querator.api.quota.Quotas;
 import io.querator.api.route.PartitionCall;
 import io.querator.api.route.Routes;
@@ -76,7 +78,7 @@ public final class ProduceHandler implements CallHandler<QueueProduceRequest, Re
     Duration timeout = timeout(request, context);
     Produce command = command(queue, request, context);
     quotas.checkCall(queue.record().namespace());
-    Refusals.checkAdmitted(admission.decide(queue, Source.PRODUCE, command.items()));
+    Admissions.check(admission.decide(queue, Source.PRODUCE, command.items()));
     return reply(produceAnywhere(queue, command, request, context, timeout), context);
   }
 
@@ -137,7 +139,7 @@ public final class ProduceHandler implements CallHandler<QueueProduceRequest, Re
     request.getItemsList().forEach(item -> AliasFields.check(item.getAlias(), queue));
     PushRoutes.check(queue.record().definition(), request.getItemsList());
     // The owner checks the queue again, but only the receiving node counts the items.
-    Refusals.checkAdmitted(admission.decide(queue, Source.PRODUCE, 0));
+    Admissions.check(admission.decide(queue, Source.PRODUCE, 0));
     RequestKey key = IdempotencyKey.of(request, context.idempotencyKey());
     return new Produce(
         items, Timestamps.microsUp(context.arrival()), key, context.optionalFields());

@@ -6,6 +6,7 @@ import io.querator.api.Refusals;
 import io.querator.api.RequestContext;
 import io.querator.api.field.Deadlines;
 import io.querator.api.field.Durations;
+import io.querator.api.field.RefusedIds;
 import io.querator.api.field.RequestTimeout;
 import io.querator.client.message.QueueReleaseRequest;
 import io.querator.client.message.Reply;

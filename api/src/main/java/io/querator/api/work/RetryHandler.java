@@ -5,6 +5,7 @@ import io.querator.api.QueueLookup;
 import io.querator.api.Refusals;
 import io.querator.api.RequestContext;
 import io.querator.api.field.Deadlines;
+import io.querator.api.field.RefusedIds;
 import io.querator.client.Limits;
 import io.querator.client.message.QueueRetryRequest;
 import io.querator.client.message.Reply;

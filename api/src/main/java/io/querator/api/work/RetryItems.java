@@ -1,8 +1,8 @@
 package io.querator.api.work;
 
 import io.querator.api.Refusals;
+import io.querator.api.Texts;
 import io.querator.api.field.Durations;
-import io.querator.api.field.Texts;
 import io.querator.api.field.Timestamps;
 import io.querator.client.Limits;
 import io.querator.client.message.QueueRetryItem;

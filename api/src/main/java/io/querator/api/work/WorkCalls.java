@@ -7,6 +7,7 @@ import io.querator.api.CallHandlers;
 import io.querator.api.QueueLookup;
 import io.querator.api.RequestContext;
 import io.querator.api.field.Deadlines;
+import io.querator.api.field.RefusedIds;
 import io.querator.api.field.RequestTimeout;
 import io.querator.api.quota.Quotas;
 import io.querator.api.route.Address;

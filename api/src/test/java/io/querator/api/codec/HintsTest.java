@@ -3,7 +3,6 @@ package io.querator.api.codec;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.catchThrowableOfType;
 
-import io.querator.api.Hint;
 import io.querator.client.message.QueueProduceRequest;
 import java.nio.charset.Charset;
 import java.nio.charset.StandardCharsets;

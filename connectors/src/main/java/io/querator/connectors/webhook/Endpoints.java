@@ -3,7 +3,7 @@ package io.querator.connectors.webhook;
 import static java.util.Objects.requireNonNull;
 import static java.util.Objects.requireNonNullElse;
 
-import io.querator.api.field.Texts;
+import io.querator.api.Texts;
 import io.querator.client.message.PushEndpoint;
 import io.querator.client.message.PushStatus;
 import io.querator.client.push.Webhook;

@@ -1,7 +1,7 @@
-package io.querator.api.item;
+package io.querator.api.job;
 
 import io.querator.api.Refusals;
-import io.querator.api.work.RefusedIds;
+import io.querator.api.field.RefusedIds;
 import io.querator.queue.ItemId;
 import io.querator.queue.Outcome;
 import io.querator.queue.Outcome.NotExecuted;

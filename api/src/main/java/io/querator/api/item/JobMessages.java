@@ -1,8 +1,7 @@
-package io.querator.api.job;
+package io.querator.api.item;
 
 import static java.util.Objects.requireNonNull;
 
-import io.querator.api.item.StorageItems;
 import io.querator.client.message.QueueItem;
 import io.querator.service.ServedQueue;
 import io.querator.service.browse.ListedItem;

@@ -1,6 +1,5 @@
-package io.querator.api.field;
+package io.querator.api;
 
-import io.querator.api.Refusals;
 import io.querator.client.Text;
 
 /// Checks and helpers for the strings in requests.
@@ -8,8 +7,7 @@ public final class Texts {
   private Texts() {}
 
   /// @param field the field's name in the error message
-  /// @throws io.querator.api.ReplyException if the text contains U+0000, which some databases
-  ///   cannot store
+  /// @throws ReplyException if the text contains U+0000, which some databases cannot store
   public static void checkNoNul(String field, String text) {
     if (Text.containsNul(text)) {
       throw Refusals.invalid(field + " is invalid; cannot contain a NUL character");

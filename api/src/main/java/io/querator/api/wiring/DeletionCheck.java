@@ -1,6 +1,9 @@
-package io.querator.api;
+package io.querator.api.wiring;
 
 import com.google.protobuf.Message;
+import io.querator.api.CallFilter;
+import io.querator.api.CallHandler;
+import io.querator.api.ReplyException;
 import io.querator.client.Call;
 import io.querator.client.Outcome;
 import io.querator.client.RefusalCode;

@@ -1,8 +1,6 @@
-package io.querator.api.queue;
+package io.querator.api.field;
 
 import io.querator.api.Refusals;
-import io.querator.api.field.Durations;
-import io.querator.api.work.ItemFlows;
 import io.querator.client.GoDuration;
 import io.querator.client.Limits;
 import io.querator.client.message.QueueFlow;

@@ -1,9 +1,7 @@
-package io.querator.api.work;
+package io.querator.api.field;
 
 import io.querator.api.Refusals;
-import io.querator.api.field.Durations;
-import io.querator.api.field.FlowFields;
-import io.querator.api.field.Texts;
+import io.querator.api.Texts;
 import io.querator.client.Limits;
 import io.querator.client.message.QueueProduceItem;
 import io.querator.client.message.StorageItem;
@@ -84,7 +82,7 @@ public final class ItemFlows {
   }
 
   /// Returns the item's deduplication rule, or null if the item is always added.
-  static @Nullable Unique unique(QueueProduceItem item) {
+  public static @Nullable Unique unique(QueueProduceItem item) {
     long maxDelayMicros = maxDelayMicros(item);
     String text = item.getUnique();
     boolean replace = item.getReplace();

@@ -1,11 +1,14 @@
-package io.querator.api;
+package io.querator.api.wiring;
 
 import com.google.protobuf.Message;
+import io.querator.api.FeatureCheck;
+import io.querator.api.Refusals;
+import io.querator.api.ReplyException;
 import io.querator.api.field.CheckpointFields;
 import io.querator.api.field.FlowFields;
+import io.querator.api.field.ItemFlows;
 import io.querator.api.queue.RetryRules;
 import io.querator.api.schedule.ScheduleChecks;
-import io.querator.api.work.ItemFlows;
 import io.querator.client.Call;
 import io.querator.client.QueueDeclaration;
 import io.querator.client.RefusalCode;
@@ -42,7 +45,7 @@ import java.util.stream.Stream;
 /// silently do something else than the client asked for.
 ///
 /// A new call needs one line in [#of]. [AddedFields] recognizes a new field by its number.
-public final class FeatureGate {
+public final class FeatureGate implements FeatureCheck {
   /// Refuses nothing.
   public static final FeatureGate OPEN = new FeatureGate(_ -> true);
 
@@ -321,7 +324,7 @@ public final class FeatureGate {
         .add(new Rule(since, refusal, (Predicate<Message>) isUsedBy));
   }
 
-  /// @throws ReplyException if a node is too old for the request
+  @Override
   public <Q extends Message> void check(Call<Q, ?> call, Q request) {
     if (supported.test(Release.CURRENT)) {
       return;

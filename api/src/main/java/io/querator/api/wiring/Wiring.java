@@ -1,14 +1,18 @@
-package io.querator.api;
+package io.querator.api.wiring;
 
 import io.querator.access.AccessData;
+import io.querator.api.CallFilter;
+import io.querator.api.CallHandlers;
+import io.querator.api.QueueLookup;
 import io.querator.api.admin.AdminCalls;
 import io.querator.api.checkpoint.CheckpointCalls;
 import io.querator.api.checkpoint.RecentGiveBacks;
 import io.querator.api.dead.DeadLetterCalls;
 import io.querator.api.diagnose.DiagnoseCalls;
+import io.querator.api.diagnose.ExplainHandler;
 import io.querator.api.field.Deadlines;
+import io.querator.api.item.CancelHandler;
 import io.querator.api.item.ItemCalls;
-import io.querator.api.job.CancelHandler;
 import io.querator.api.outbox.AfterOutbox;
 import io.querator.api.outbox.LocalOutboxes;
 import io.querator.api.outbox.OutboxReports;
@@ -52,7 +56,7 @@ public final class Wiring {
 
     WorkCalls.register(calls, service, routes, access, quotas);
     QueueCalls.register(calls, plans, service, routes, access, quotas);
-    ItemCalls.register(calls, service, routes, quotas, afterOutbox);
+    ItemCalls.register(calls, service, routes, quotas, afterOutbox, ExplainHandler::overview);
     RecentGiveBacks giveBacks = new RecentGiveBacks(service.calendar());
     CheckpointCalls.register(calls, service, routes, giveBacks, afterOutbox);
     calls.on(Call.QUEUE_CANCEL, new CancelHandler(service, afterOutbox));
@@ -63,7 +67,7 @@ public final class Wiring {
     reports.register(calls);
     new PushHandlers(service.definitions(), queues, deadlines, push.allowed())
         .register(calls, plans);
-    calls.on(Call.QUEUES_PLAN, plans.build(service, quotas));
+    calls.on(Call.QUEUES_PLAN, plans.build(service, quotas, FeatureGate.of(service)));
     return calls.build();
   }
 }

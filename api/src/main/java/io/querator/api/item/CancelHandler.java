@@ -1,4 +1,4 @@
-package io.querator.api.job;
+package io.querator.api.item;
 
 import static java.util.Objects.requireNonNull;
 
@@ -7,10 +7,11 @@ import io.querator.api.QueueLookup;
 import io.querator.api.Refusals;
 import io.querator.api.ReplyException;
 import io.querator.api.RequestContext;
+import io.querator.api.Texts;
 import io.querator.api.field.Deadlines;
 import io.querator.api.field.RequestTimeout;
-import io.querator.api.field.Texts;
-import io.querator.api.item.ItemSearches;
+import io.querator.api.job.ItemSearches;
+import io.querator.api.job.JobRoutes;
 import io.querator.api.outbox.AfterOutbox;
 import io.querator.client.message.QueueCancelRequest;
 import io.querator.client.message.QueueCancelResponse;

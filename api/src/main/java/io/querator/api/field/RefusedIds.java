@@ -1,8 +1,8 @@
-package io.querator.api.work;
+package io.querator.api.field;
 
-import io.querator.api.Hint;
 import io.querator.api.Refusals;
 import io.querator.api.ReplyException;
+import io.querator.api.codec.Hint;
 import io.querator.queue.ItemId;
 import io.querator.queue.LeaseCommand;
 import io.querator.queue.Outcome;
@@ -44,7 +44,7 @@ public record RefusedIds(ItemReader items) {
   ///
   /// @throws ReplyException if any id is malformed. The error also lists the ids that are not
   ///   leased
-  List<ItemId> parse(Request request, List<String> texts) {
+  public List<ItemId> parse(Request request, List<String> texts) {
     List<ItemId> ids = new ArrayList<>(texts.size());
     Map<String, String> malformed = new LinkedHashMap<>();
     for (String text : texts) {
@@ -90,7 +90,7 @@ public record RefusedIds(ItemReader items) {
   }
 
   /// Returns those of the `lost` ids that were cancelled, as far as the partition remembers.
-  static List<String> cancelled(Request request, List<ItemId> lost) {
+  public static List<String> cancelled(Request request, List<ItemId> lost) {
     Partition partition = lost.isEmpty() ? null : request.slot().partition(request.deadline());
     if (partition != null
         && partition.usesJobFormat()
@@ -105,7 +105,7 @@ public record RefusedIds(ItemReader items) {
     return List.of();
   }
 
-  static Map<String, String> detailOf(List<String> cancelled) {
+  public static Map<String, String> detailOf(List<String> cancelled) {
     return cancelled.isEmpty() ? Map.of() : Map.of("cancelled", String.join(",", cancelled));
   }
 

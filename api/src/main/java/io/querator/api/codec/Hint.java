@@ -1,4 +1,4 @@
-package io.querator.api;
+package io.querator.api.codec;
 
 import static java.util.Objects.requireNonNull;
 
