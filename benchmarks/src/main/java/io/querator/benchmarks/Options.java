@@ -1,7 +1,7 @@
 package io.querator.benchmarks;
 
 import io.querator.benchmarks.sides.FlowWork;
-import io.querator.cli.Arguments;
+import io.querator.cli.shell.Arguments;
 import io.querator.cli.text.UsageException;
 import java.nio.file.Path;
 import java.time.Duration;

@@ -2,7 +2,7 @@ package io.querator.benchmarks;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.querator.cli.Arguments;
+import io.querator.cli.shell.Arguments;
 import io.querator.storage.embedded.TestPrograms;
 import java.nio.file.Path;
 import java.util.stream.Stream;

@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.querator.benchmarks.queues.QueuesBench;
 import io.querator.benchmarks.queues.QueuesFlags;
-import io.querator.cli.Arguments;
+import io.querator.cli.shell.Arguments;
 import io.querator.storage.embedded.TestPrograms;
 import java.nio.file.Path;
 import java.util.List;

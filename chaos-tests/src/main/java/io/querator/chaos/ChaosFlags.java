@@ -6,7 +6,7 @@ import io.querator.chaos.cluster.Jars;
 import io.querator.chaos.cluster.Storage;
 import io.querator.chaos.fault.FaultKind;
 import io.querator.chaos.outbox.OrderRoute;
-import io.querator.cli.Arguments;
+import io.querator.cli.shell.Arguments;
 import io.querator.release.ReleasedJar;
 import java.io.IOException;
 import java.io.UncheckedIOException;

@@ -9,7 +9,7 @@ import io.querator.chaos.overload.OverloadReport;
 import io.querator.chaos.overload.OverloadRun;
 import io.querator.chaos.report.Report;
 import io.querator.chaos.report.Service;
-import io.querator.cli.Arguments;
+import io.querator.cli.shell.Arguments;
 import io.querator.cli.shell.CommandFailure;
 import io.querator.cli.shell.Output;
 import io.querator.cli.shell.OutputArgument;

@@ -6,7 +6,7 @@ import io.querator.chaos.cluster.Storage;
 import io.querator.chaos.fault.FaultKind;
 import io.querator.chaos.outbox.OrderRoute;
 import io.querator.chaos.workload.Mix;
-import io.querator.cli.Arguments;
+import io.querator.cli.shell.Arguments;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.HashSet;

@@ -6,6 +6,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.google.protobuf.Descriptors.FieldDescriptor;
 import io.querator.cli.connection.NodeCommand;
 import io.querator.cli.shell.Column;
+import io.querator.cli.shell.ExitStatus;
 import io.querator.cli.shell.Input;
 import io.querator.cli.shell.Json;
 import io.querator.cli.shell.Listing;

@@ -1,5 +1,6 @@
 package io.querator.cli;
 
+import io.querator.cli.shell.ExitStatus;
 import io.querator.cli.shell.Json;
 import io.querator.cli.shell.Shell;
 import io.querator.cli.shell.ShellCommand;

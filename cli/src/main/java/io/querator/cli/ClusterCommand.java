@@ -4,6 +4,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.querator.cli.shell.CommandFailure;
+import io.querator.cli.shell.ExitStatus;
 import io.querator.cli.shell.Json;
 import io.querator.cli.shell.Shell;
 import io.querator.cli.text.UsageException;

@@ -2,6 +2,7 @@ package io.querator.cli;
 
 import io.querator.cli.demo.DemoFaults;
 import io.querator.cli.demo.DemoTraffic;
+import io.querator.cli.shell.ExitStatus;
 import io.querator.cli.shell.Json;
 import io.querator.cli.shell.Shell;
 import io.querator.cli.shell.ShellCommand;

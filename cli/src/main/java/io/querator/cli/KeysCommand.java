@@ -4,6 +4,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import io.querator.cli.connection.NodeCommand;
 import io.querator.cli.shell.Column;
 import io.querator.cli.shell.CommandFailure;
+import io.querator.cli.shell.ExitStatus;
 import io.querator.cli.shell.Json;
 import io.querator.cli.shell.Listing;
 import io.querator.cli.shell.Shell;

@@ -2,6 +2,7 @@ package io.querator.cli;
 
 import io.querator.cli.connection.NodeCommand;
 import io.querator.cli.shell.CommandFailure;
+import io.querator.cli.shell.ExitStatus;
 import io.querator.cli.shell.Format;
 import io.querator.cli.shell.Shell;
 

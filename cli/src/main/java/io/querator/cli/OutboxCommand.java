@@ -1,6 +1,7 @@
 package io.querator.cli;
 
 import io.querator.cli.connection.NodeCommand;
+import io.querator.cli.shell.ExitStatus;
 import io.querator.cli.shell.Json;
 import io.querator.cli.shell.Shell;
 import io.querator.cli.text.UsageException;

@@ -2,7 +2,7 @@ package io.querator.node;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import io.querator.cli.ExitStatus;
+import io.querator.cli.shell.ExitStatus;
 import java.io.ByteArrayInputStream;
 import java.util.ArrayList;
 import java.util.List;

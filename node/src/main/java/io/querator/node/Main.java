@@ -1,8 +1,8 @@
 package io.querator.node;
 
-import io.querator.cli.ExitStatus;
 import io.querator.cli.Preparation;
 import io.querator.cli.Tools;
+import io.querator.cli.shell.ExitStatus;
 import io.querator.cli.shell.Shell;
 import io.querator.node.log.Logging;
 import java.util.List;

@@ -3,10 +3,10 @@ package io.querator.node;
 import static java.util.Objects.requireNonNull;
 import static java.util.Objects.requireNonNullElse;
 
-import io.querator.cli.ExitStatus;
-import io.querator.cli.StopSignals;
 import io.querator.cli.connection.LocalNode;
 import io.querator.cli.shell.CommandFailure;
+import io.querator.cli.shell.ExitStatus;
+import io.querator.cli.shell.StopSignals;
 import io.querator.node.config.CommandLine;
 import io.querator.node.config.DatabaseUrl;
 import io.querator.node.config.InvalidSettingsException;

@@ -28,6 +28,7 @@ import com.tngtech.archunit.library.dependencies.SliceIdentifier;
 import io.querator.access.AccessRefusal;
 import io.querator.access.Rights;
 import io.querator.api.Caller;
+import io.querator.cli.queue.QueueList;
 import io.querator.queue.InspectCommand;
 import io.querator.queue.turn.ItemMoves;
 import io.querator.service.routing.PartitionSlot;
@@ -320,6 +321,17 @@ final class ArchitectureTest {
   @ArchTest
   static final ArchRule THE_PACKAGES_OF_THE_API_FORM_NO_CYCLE =
       slices().assignedFrom(packagesOf(API)).should().beFreeOfCycles();
+
+  /// The root package lists the commands, and `cli.shell` has what they share. The one exception is
+  /// that the commands for items read queues through [QueueList].
+  @ArchTest
+  static final ArchRule THE_PACKAGES_OF_THE_CLI_FORM_NO_CYCLE =
+      slices()
+          .assignedFrom(packagesOf(CLI))
+          .should()
+          .beFreeOfCycles()
+          .ignoreDependency(
+              resideInAPackage("io.querator.cli.item"), belongToAnyOf(QueueList.class));
 
   /// A connector is a further protocol or integration.
   @ArchTest

@@ -1,7 +1,6 @@
 package io.querator.benchmarks.guard;
 
 import com.fasterxml.jackson.databind.node.ObjectNode;
-import io.querator.cli.ExitStatus;
 import io.querator.cli.bench.BenchException;
 import io.querator.cli.bench.Figures;
 import io.querator.cli.bench.Measurements;
@@ -11,6 +10,7 @@ import io.querator.cli.bench.Options.Timing;
 import io.querator.cli.bench.OwnNode;
 import io.querator.cli.bench.Subject;
 import io.querator.cli.bench.Versus;
+import io.querator.cli.shell.ExitStatus;
 import io.querator.cli.shell.Json;
 import io.querator.cli.shell.Output;
 import io.querator.release.ReleasedJar;

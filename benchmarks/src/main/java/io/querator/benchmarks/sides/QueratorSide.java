@@ -4,12 +4,12 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
-import io.querator.cli.Arguments;
-import io.querator.cli.ExitStatus;
 import io.querator.cli.bench.Bench;
 import io.querator.cli.bench.BenchFlags;
 import io.querator.cli.process.ChildNode;
 import io.querator.cli.process.CleanUp;
+import io.querator.cli.shell.Arguments;
+import io.querator.cli.shell.ExitStatus;
 import io.querator.cli.shell.Format;
 import io.querator.cli.shell.Output;
 import io.querator.cli.shell.Shell;

@@ -3,9 +3,9 @@ package io.querator.benchmarks.guard;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.querator.cli.Arguments;
 import io.querator.cli.bench.Encoding;
 import io.querator.cli.bench.Options;
+import io.querator.cli.shell.Arguments;
 import io.querator.cli.text.UsageException;
 import java.time.Duration;
 import java.util.List;

@@ -7,7 +7,7 @@ import io.querator.benchmarks.harness.MetricsPage;
 import io.querator.benchmarks.scale.ScaleOptions.Workload;
 import io.querator.benchmarks.scale.ScaleReport.Row;
 import io.querator.benchmarks.scale.Usage.Counters;
-import io.querator.cli.Arguments;
+import io.querator.cli.shell.Arguments;
 import io.querator.cli.text.UsageException;
 import java.nio.file.Path;
 import java.util.List;

@@ -7,7 +7,7 @@ import io.querator.benchmarks.simulation.Costs.Message;
 import io.querator.benchmarks.simulation.SimulatedCluster.Phase;
 import io.querator.benchmarks.simulation.Simulation.Result;
 import io.querator.benchmarks.simulation.WorkerTraffic.Purpose;
-import io.querator.cli.Arguments;
+import io.querator.cli.shell.Arguments;
 import io.querator.cli.text.UsageException;
 import java.time.Duration;
 import java.util.List;

@@ -1,8 +1,8 @@
 package io.querator.cli.apply;
 
 import com.google.protobuf.Message;
-import io.querator.cli.ExitStatus;
 import io.querator.cli.shell.CommandFailure;
+import io.querator.cli.shell.ExitStatus;
 import io.querator.client.Call;
 import io.querator.client.RefusalCode;
 import io.querator.client.ReplyCode;

@@ -1,8 +1,8 @@
 package io.querator.cli.bench;
 
-import io.querator.cli.ExitStatus;
 import io.querator.cli.bench.Options.Target;
 import io.querator.cli.shell.CommandFailure;
+import io.querator.cli.shell.ExitStatus;
 import io.querator.cli.shell.Json;
 import io.querator.cli.shell.Output;
 import io.querator.client.QueratorException;

@@ -4,8 +4,8 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static java.util.Objects.requireNonNullElse;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import io.querator.cli.ExitStatus;
 import io.querator.cli.shell.CommandFailure;
+import io.querator.cli.shell.ExitStatus;
 import io.querator.cli.shell.Json;
 import io.querator.cli.shell.TerminalText;
 import io.querator.cli.text.UsageException;

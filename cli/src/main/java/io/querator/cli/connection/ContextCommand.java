@@ -1,8 +1,8 @@
 package io.querator.cli.connection;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import io.querator.cli.ExitStatus;
 import io.querator.cli.shell.Column;
+import io.querator.cli.shell.ExitStatus;
 import io.querator.cli.shell.Input;
 import io.querator.cli.shell.Json;
 import io.querator.cli.shell.Listing;

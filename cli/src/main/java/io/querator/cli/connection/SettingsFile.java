@@ -3,8 +3,8 @@ package io.querator.cli.connection;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static java.util.Objects.requireNonNull;
 
-import io.querator.cli.ExitStatus;
 import io.querator.cli.shell.CommandFailure;
+import io.querator.cli.shell.ExitStatus;
 import io.querator.cli.shell.Shell;
 import io.querator.cli.shell.TextReader;
 import java.io.IOException;

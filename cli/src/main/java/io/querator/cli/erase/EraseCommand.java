@@ -1,8 +1,8 @@
 package io.querator.cli.erase;
 
-import io.querator.cli.ExitStatus;
 import io.querator.cli.connection.NodeCommand;
 import io.querator.cli.queue.RemovalOptions;
+import io.querator.cli.shell.ExitStatus;
 import io.querator.cli.shell.Shell;
 import io.querator.cli.shell.Words;
 import io.querator.cli.text.UsageException;

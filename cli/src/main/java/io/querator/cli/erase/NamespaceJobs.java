@@ -2,10 +2,10 @@ package io.querator.cli.erase;
 
 import static java.util.Objects.requireNonNull;
 
-import io.querator.cli.ExitStatus;
 import io.querator.cli.connection.Connection;
 import io.querator.cli.queue.QueueList;
 import io.querator.cli.shell.CommandFailure;
+import io.querator.cli.shell.ExitStatus;
 import io.querator.cli.shell.Output;
 import io.querator.cli.shell.Words;
 import io.querator.client.Call;

@@ -1,8 +1,8 @@
 package io.querator.cli.item;
 
 import com.google.protobuf.Message;
-import io.querator.cli.ExitStatus;
 import io.querator.cli.shell.CommandFailure;
+import io.querator.cli.shell.ExitStatus;
 import io.querator.cli.shell.Output;
 import io.querator.client.Call;
 import io.querator.client.QueratorClient;

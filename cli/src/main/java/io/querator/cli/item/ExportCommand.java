@@ -1,7 +1,7 @@
 package io.querator.cli.item;
 
-import io.querator.cli.ExitStatus;
 import io.querator.cli.connection.NodeCommand;
+import io.querator.cli.shell.ExitStatus;
 import io.querator.cli.shell.Format;
 import io.querator.cli.shell.Listing;
 import io.querator.cli.shell.Shell;

@@ -1,7 +1,7 @@
 package io.querator.cli.item;
 
-import io.querator.cli.ExitStatus;
 import io.querator.cli.shell.CommandFailure;
+import io.querator.cli.shell.ExitStatus;
 import io.querator.cli.shell.Words;
 import io.querator.cli.text.UsageException;
 import io.querator.client.message.QueueItem;

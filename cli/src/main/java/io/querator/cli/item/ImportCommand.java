@@ -3,8 +3,8 @@ package io.querator.cli.item;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static java.util.Objects.requireNonNullElse;
 
-import io.querator.cli.ExitStatus;
 import io.querator.cli.connection.NodeCommand;
+import io.querator.cli.shell.ExitStatus;
 import io.querator.cli.shell.Input;
 import io.querator.cli.shell.Json;
 import io.querator.cli.shell.Shell;

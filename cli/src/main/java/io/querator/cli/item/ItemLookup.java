@@ -1,7 +1,7 @@
 package io.querator.cli.item;
 
-import io.querator.cli.ExitStatus;
 import io.querator.cli.shell.CommandFailure;
+import io.querator.cli.shell.ExitStatus;
 import io.querator.cli.shell.Output;
 import io.querator.client.Call;
 import io.querator.client.QueratorClient;

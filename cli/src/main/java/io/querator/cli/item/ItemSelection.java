@@ -2,10 +2,10 @@ package io.querator.cli.item;
 
 import static java.util.Objects.requireNonNullElse;
 
-import io.querator.cli.ExitStatus;
 import io.querator.cli.queue.QueueList;
 import io.querator.cli.shell.Column;
 import io.querator.cli.shell.CommandFailure;
+import io.querator.cli.shell.ExitStatus;
 import io.querator.cli.shell.Format;
 import io.querator.cli.shell.Listing;
 import io.querator.cli.text.UsageException;

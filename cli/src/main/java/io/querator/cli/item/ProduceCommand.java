@@ -4,11 +4,11 @@ import static com.google.protobuf.ByteString.copyFromUtf8;
 import static java.util.Objects.requireNonNullElse;
 
 import com.google.protobuf.ByteString;
-import io.querator.cli.ExitStatus;
 import io.querator.cli.connection.NodeCommand;
 import io.querator.cli.input.InputOptions;
 import io.querator.cli.input.InputRecord;
 import io.querator.cli.shell.Column;
+import io.querator.cli.shell.ExitStatus;
 import io.querator.cli.shell.Input;
 import io.querator.cli.shell.Json;
 import io.querator.cli.shell.Listing;

@@ -3,9 +3,9 @@ package io.querator.cli.item;
 import static java.util.Objects.requireNonNullElse;
 
 import com.fasterxml.jackson.databind.node.ObjectNode;
-import io.querator.cli.ExitStatus;
 import io.querator.cli.connection.NodeCommand;
 import io.querator.cli.shell.CommandFailure;
+import io.querator.cli.shell.ExitStatus;
 import io.querator.cli.shell.Json;
 import io.querator.cli.shell.Output;
 import io.querator.cli.shell.Shell;

@@ -1,10 +1,10 @@
 package io.querator.cli.job;
 
-import io.querator.cli.ExitStatus;
 import io.querator.cli.connection.NodeCommand;
 import io.querator.cli.item.AliasCalls;
 import io.querator.cli.item.AliasOption;
 import io.querator.cli.shell.Column;
+import io.querator.cli.shell.ExitStatus;
 import io.querator.cli.shell.Json;
 import io.querator.cli.shell.Listing;
 import io.querator.cli.shell.Shell;

@@ -2,10 +2,10 @@ package io.querator.cli.job;
 
 import static java.util.Objects.requireNonNull;
 
-import io.querator.cli.Arguments;
-import io.querator.cli.ExitStatus;
 import io.querator.cli.connection.NodeCommand;
+import io.querator.cli.shell.Arguments;
 import io.querator.cli.shell.CommandFailure;
+import io.querator.cli.shell.ExitStatus;
 import io.querator.cli.shell.Format;
 import io.querator.cli.shell.Json;
 import io.querator.cli.shell.Shell;

@@ -1,12 +1,12 @@
 package io.querator.cli.job;
 
-import io.querator.cli.ExitStatus;
 import io.querator.cli.connection.NodeCommand;
 import io.querator.cli.item.AliasOption;
 import io.querator.cli.item.ItemLookup;
 import io.querator.cli.job.Repair.Action;
 import io.querator.cli.queue.Redrives;
 import io.querator.cli.shell.CommandFailure;
+import io.querator.cli.shell.ExitStatus;
 import io.querator.cli.shell.Listing;
 import io.querator.cli.shell.Shell;
 import io.querator.cli.shell.Words;

@@ -1,11 +1,11 @@
 package io.querator.cli.job;
 
-import io.querator.cli.ExitStatus;
 import io.querator.cli.item.ItemLookup;
 import io.querator.cli.job.Repair.Action;
 import io.querator.cli.queue.QueueList;
 import io.querator.cli.queue.Redrives;
 import io.querator.cli.shell.CommandFailure;
+import io.querator.cli.shell.ExitStatus;
 import io.querator.cli.shell.Words;
 import io.querator.client.QueratorClient;
 import io.querator.client.message.QueueItem;

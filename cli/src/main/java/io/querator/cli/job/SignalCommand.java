@@ -1,9 +1,9 @@
 package io.querator.cli.job;
 
-import io.querator.cli.ExitStatus;
 import io.querator.cli.connection.NodeCommand;
 import io.querator.cli.item.AliasCalls;
 import io.querator.cli.item.AliasOption;
+import io.querator.cli.shell.ExitStatus;
 import io.querator.cli.shell.Json;
 import io.querator.cli.shell.Shell;
 import io.querator.cli.shell.Words;

@@ -1,9 +1,9 @@
 package io.querator.cli.queue;
 
 import com.fasterxml.jackson.databind.node.ObjectNode;
-import io.querator.cli.ExitStatus;
 import io.querator.cli.shell.Column;
 import io.querator.cli.shell.CommandFailure;
+import io.querator.cli.shell.ExitStatus;
 import io.querator.cli.shell.Format;
 import io.querator.cli.shell.Json;
 import io.querator.cli.shell.Words;

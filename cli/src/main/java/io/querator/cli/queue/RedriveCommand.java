@@ -1,10 +1,10 @@
 package io.querator.cli.queue;
 
-import io.querator.cli.ExitStatus;
 import io.querator.cli.connection.NodeCommand;
 import io.querator.cli.item.ErrorFilter;
 import io.querator.cli.item.ItemLookup;
 import io.querator.cli.shell.Column;
+import io.querator.cli.shell.ExitStatus;
 import io.querator.cli.shell.Json;
 import io.querator.cli.shell.Listing;
 import io.querator.cli.shell.Shell;

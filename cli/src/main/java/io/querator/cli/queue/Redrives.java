@@ -1,7 +1,7 @@
 package io.querator.cli.queue;
 
-import io.querator.cli.ExitStatus;
 import io.querator.cli.shell.CommandFailure;
+import io.querator.cli.shell.ExitStatus;
 import io.querator.cli.shell.Shell;
 import io.querator.cli.shell.Words;
 import io.querator.client.QueratorClient;

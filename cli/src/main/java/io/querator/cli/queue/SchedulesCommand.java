@@ -1,11 +1,11 @@
 package io.querator.cli.queue;
 
 import com.google.protobuf.ByteString;
-import io.querator.cli.ExitStatus;
 import io.querator.cli.connection.NodeCommand;
 import io.querator.cli.item.ItemOptions;
 import io.querator.cli.shell.Column;
 import io.querator.cli.shell.CommandFailure;
+import io.querator.cli.shell.ExitStatus;
 import io.querator.cli.shell.Json;
 import io.querator.cli.shell.Listing;
 import io.querator.cli.shell.Shell;

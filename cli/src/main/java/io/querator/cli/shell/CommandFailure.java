@@ -3,9 +3,7 @@ package io.querator.cli.shell;
 import static java.util.Objects.requireNonNull;
 
 import com.fasterxml.jackson.databind.node.ObjectNode;
-import io.querator.cli.ExitStatus;
 import io.querator.cli.text.UsageException;
-import io.querator.cli.trial.TrialException;
 import io.querator.client.Call;
 import io.querator.client.Limits;
 import io.querator.client.Outcome;

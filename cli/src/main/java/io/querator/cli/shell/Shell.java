@@ -1,6 +1,5 @@
 package io.querator.cli.shell;
 
-import io.querator.cli.StopSignals;
 import java.io.Console;
 import java.io.FileDescriptor;
 import java.io.FileOutputStream;

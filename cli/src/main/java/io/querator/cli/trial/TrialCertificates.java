@@ -2,6 +2,7 @@ package io.querator.cli.trial;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import io.querator.cli.shell.TrialException;
 import io.querator.cli.text.UsageException;
 import java.io.IOException;
 import java.nio.file.Files;

@@ -2,6 +2,7 @@ package io.querator.cli.trial;
 
 import io.querator.cli.process.ChildNode;
 import io.querator.cli.process.CleanUp;
+import io.querator.cli.shell.TrialException;
 import io.querator.storage.StorageException;
 import io.querator.storage.embedded.EmbeddedPostgres;
 import java.io.IOException;

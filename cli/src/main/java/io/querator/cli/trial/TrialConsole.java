@@ -1,5 +1,6 @@
 package io.querator.cli.trial;
 
+import io.querator.cli.shell.TrialException;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.InputStream;

@@ -1,8 +1,8 @@
 package io.querator.cli.watch;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import io.querator.cli.ExitStatus;
 import io.querator.cli.shell.CommandFailure;
+import io.querator.cli.shell.ExitStatus;
 import io.querator.cli.shell.Words;
 import io.querator.client.GoDuration;
 import io.querator.client.message.AccessMeResponse;

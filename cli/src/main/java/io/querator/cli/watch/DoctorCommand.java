@@ -2,11 +2,11 @@ package io.querator.cli.watch;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
-import io.querator.cli.ExitStatus;
 import io.querator.cli.connection.NodeCommand;
 import io.querator.cli.queue.QueueList;
 import io.querator.cli.shell.Column;
 import io.querator.cli.shell.CommandFailure;
+import io.querator.cli.shell.ExitStatus;
 import io.querator.cli.shell.Format;
 import io.querator.cli.shell.Json;
 import io.querator.cli.shell.Listing;

@@ -2,7 +2,6 @@ package io.querator.cli.watch;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
-import io.querator.cli.ExitStatus;
 import io.querator.cli.connection.NodeCommand;
 import io.querator.cli.item.AliasOption;
 import io.querator.cli.item.AttributeTexts;
@@ -10,6 +9,7 @@ import io.querator.cli.item.ItemJson;
 import io.querator.cli.item.ItemLookup;
 import io.querator.cli.queue.QueueList;
 import io.querator.cli.shell.CommandFailure;
+import io.querator.cli.shell.ExitStatus;
 import io.querator.cli.shell.Json;
 import io.querator.cli.shell.Shell;
 import io.querator.client.Limits;

@@ -2,7 +2,7 @@ package io.querator.cli.work;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import io.querator.cli.ExitStatus;
+import io.querator.cli.shell.ExitStatus;
 import io.querator.cli.shell.Output;
 import io.querator.cli.shell.Shell;
 import io.querator.cli.spawn.Spawner;

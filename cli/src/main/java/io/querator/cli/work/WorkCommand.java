@@ -2,7 +2,7 @@ package io.querator.cli.work;
 
 import static java.util.Objects.requireNonNull;
 
-import io.querator.cli.Arguments;
+import io.querator.cli.shell.Arguments;
 import io.querator.cli.shell.Shell;
 import java.util.ArrayList;
 import java.util.List;

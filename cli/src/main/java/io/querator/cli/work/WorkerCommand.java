@@ -2,9 +2,9 @@ package io.querator.cli.work;
 
 import static java.util.Objects.requireNonNullElse;
 
-import io.querator.cli.ExitStatus;
 import io.querator.cli.connection.NodeCommand;
 import io.querator.cli.shell.CommandFailure;
+import io.querator.cli.shell.ExitStatus;
 import io.querator.cli.shell.Shell;
 import io.querator.cli.spawn.Spawner;
 import io.querator.cli.text.DurationArgument;

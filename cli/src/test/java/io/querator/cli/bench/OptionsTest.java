@@ -3,7 +3,7 @@ package io.querator.cli.bench;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.querator.cli.Arguments;
+import io.querator.cli.shell.Arguments;
 import io.querator.cli.text.UsageException;
 import java.net.URI;
 import java.nio.file.Path;

@@ -4,7 +4,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.querator.cli.Arguments;
+import io.querator.cli.shell.Arguments;
 import io.querator.cli.shell.Input;
 import io.querator.cli.shell.Shell;
 import io.querator.cli.text.UsageException;

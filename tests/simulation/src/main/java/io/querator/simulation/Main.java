@@ -3,7 +3,7 @@ package io.querator.simulation;
 import static java.util.Objects.requireNonNullElse;
 
 import io.querator.chaos.UsageException;
-import io.querator.cli.Arguments;
+import io.querator.cli.shell.Arguments;
 import io.querator.simulation.rewrite.Image;
 import java.io.IOException;
 import java.net.URISyntaxException;

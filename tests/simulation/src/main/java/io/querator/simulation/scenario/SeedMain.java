@@ -1,7 +1,7 @@
 package io.querator.simulation.scenario;
 
 import com.fasterxml.jackson.databind.ObjectMapper;
-import io.querator.cli.Arguments;
+import io.querator.cli.shell.Arguments;
 import io.querator.node.config.NodeSettings;
 import io.querator.node.log.Logging;
 import io.querator.simulation.kernel.Scheduler;

@@ -1,4 +1,4 @@
-package io.querator.cli;
+package io.querator.cli.shell;
 
 import static java.util.Objects.requireNonNull;
 
@@ -45,7 +45,8 @@ public final class StopSignals {
   }
 
   private static Logger log() {
-    return LoggerFactory.getLogger(StopSignals.class);
+    // Released versions log under this name, and filters of logs may match it.
+    return LoggerFactory.getLogger("io.querator.cli.StopSignals");
   }
 
   private static StopSignals install(StopSignals signals) {

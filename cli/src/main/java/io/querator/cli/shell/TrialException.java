@@ -1,4 +1,4 @@
-package io.querator.cli.trial;
+package io.querator.cli.shell;
 
 import org.jspecify.annotations.Nullable;
 
@@ -6,7 +6,7 @@ import org.jspecify.annotations.Nullable;
 public final class TrialException extends RuntimeException {
   private static final long serialVersionUID = 1L;
 
-  TrialException(String message, @Nullable Throwable cause) {
+  public TrialException(String message, @Nullable Throwable cause) {
     super(message, cause);
   }
 }

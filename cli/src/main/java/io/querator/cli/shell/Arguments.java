@@ -1,4 +1,4 @@
-package io.querator.cli;
+package io.querator.cli.shell;
 
 import io.querator.cli.text.DurationArgument;
 import io.querator.cli.text.PathText;
@@ -11,7 +11,7 @@ import picocli.CommandLine.Help.Ansi;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.ParameterException;
 
-/// The picocli settings that all commands share. Programs outside [Tools], such as the chaos tests
+/// The picocli settings that all commands share. Programs outside `Tools`, such as the chaos tests
 /// and the benchmarks, parse their arguments through this class.
 public final class Arguments {
   private static final int HELP_COLUMNS = 100;
@@ -47,7 +47,7 @@ public final class Arguments {
   }
 
   /// Applies the settings to `parser` and to the subcommands that it already has.
-  static CommandLine configure(CommandLine parser) {
+  public static CommandLine configure(CommandLine parser) {
     styleHelp(parser);
     // Payloads, and the arguments of programs, may begin with @.
     return parser

@@ -1,6 +1,5 @@
-package io.querator.cli;
+package io.querator.cli.shell;
 
-import io.querator.cli.shell.CommandFailure;
 import io.querator.cli.text.UsageException;
 import java.util.List;
 import java.util.Optional;
@@ -10,14 +9,14 @@ import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.UnmatchedArgumentException;
 
 /// Says what is wrong with arguments that cannot be parsed.
-final class WrongArguments {
+public final class WrongArguments {
   /// Java substitutes this character for bytes that are invalid in the locale's encoding.
   private static final char REPLACEMENT = 0xFFFD;
 
   private WrongArguments() {}
 
   /// Rejects an argument that could not be decoded, so that garbled text is never stored.
-  static Optional<CommandFailure> unreadable(List<String> arguments) {
+  public static Optional<CommandFailure> unreadable(List<String> arguments) {
     return arguments.stream()
         .filter(argument -> argument.indexOf(REPLACEMENT) >= 0)
         .findFirst()
@@ -29,7 +28,7 @@ final class WrongArguments {
                     + "' is not text in the encoding of the locale; for UTF-8 set LC_ALL=C.UTF-8"));
   }
 
-  static CommandFailure failure(ParameterException wrong) {
+  public static CommandFailure failure(ParameterException wrong) {
     return new CommandFailure(
         ExitStatus.USAGE,
         problem(wrong)

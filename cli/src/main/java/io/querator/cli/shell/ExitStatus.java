@@ -1,4 +1,4 @@
-package io.querator.cli;
+package io.querator.cli.shell;
 
 /// The exit statuses of the process.
 public final class ExitStatus {
