@@ -31,6 +31,8 @@ from workspace import (
 )
 
 EXCLUDED: dict[str, dict[str, str]] = tomllib.loads((HERE / "excluded-tests.toml").read_text("utf-8"))
+# The release's tests name these package-private classes of client.work, which have other names today.
+JAVA_RENAMED = {"Hand": "HeldItems", "Parcel": "PendingSend", "Relay": "OnDemandExecutor"}
 JAVA_WORKFLOWS = {"Report.java": "/reports/2026.pdf", "Video.java": "holiday: 1000 segments, 0.ts to 999.ts"}
 
 # The SDKs' tests mostly wait. The tests of one file can share a queue's name, so they run in order.
@@ -101,6 +103,9 @@ def java_tests(release: Release) -> str:
             method and rf"void {method}\(",
             r"private \g<0>",
         )
+    for test in (module / "src/test/java/io/querator/client/work").glob("*.java"):
+        text = re.sub(r"\w+", lambda word: JAVA_RENAMED.get(word[0], word[0]), test.read_text("utf-8"))
+        test.write_text(text, "utf-8")
     return _junit(module, _compile(release, "client", "src/test/java"))
 
 

@@ -19,14 +19,14 @@ final class CancelChecks {
 
   private final Mailbox mailbox;
   private final Queues queues;
-  private final Hand hand;
+  private final HeldItems heldItems;
 
   private record Partition(String queue, int index) {}
 
-  CancelChecks(Mailbox mailbox, Queues queues, Hand hand) {
+  CancelChecks(Mailbox mailbox, Queues queues, HeldItems heldItems) {
     this.mailbox = mailbox;
     this.queues = queues;
-    this.hand = hand;
+    this.heldItems = heldItems;
   }
 
   /// Returns when an item that was just leased is checked for the first time.
@@ -40,7 +40,7 @@ final class CancelChecks {
 
   void turn() {
     Map<Partition, List<Held>> due = new HashMap<>();
-    for (Held held : hand.unsettled()) {
+    for (Held held : heldItems.unsettled()) {
       if (held.ending == null && mailbox.due(held.checkAt) && !held.isJobCancelled()) {
         held.checkAt = nextAt(mailbox.now());
         Partition partition = new Partition(held.item.queue(), held.item.partition());
@@ -62,7 +62,7 @@ final class CancelChecks {
 
   private void checked(Batch batch, QueueExtendResponse answer) {
     for (int i = 0; i < Math.min(batch.items().size(), answer.getItemsCount()); i++) {
-      hand.leaseReported(batch.items().get(i), answer.getItems(i));
+      heldItems.leaseReported(batch.items().get(i), answer.getItems(i));
     }
   }
 }

@@ -9,14 +9,14 @@ import java.util.List;
 
 /// Extends leases after a third of their time, with one call per partition, and detects lost
 /// leases. Owned by the [WorkLoop].
-record Extensions(Mailbox mailbox, Queues queues, Hand hand) {
+record Extensions(Mailbox mailbox, Queues queues, HeldItems heldItems) {
   private static final Duration PROGRESS_INTERVAL = Duration.ofSeconds(1);
 
   void turn() {
-    List<Held> unsettled = hand.unsettled();
+    List<Held> unsettled = heldItems.unsettled();
     for (Held held : unsettled) {
       if (held.ending == null && mailbox.due(held.leaseEndsAt)) {
-        hand.lose(held);
+        heldItems.lose(held);
       } else if (mayExtend(held) && mailbox.due(held.extendAt)) {
         extend(unsettled, held);
       } else if (held.ending == null
@@ -64,7 +64,7 @@ record Extensions(Mailbox mailbox, Queues queues, Hand hand) {
       if (!extended.getLost() || extended.getCancelled()) {
         held.leased(mailbox.now(), extended.getLeaseLeft());
       }
-      hand.leaseReported(held, extended);
+      heldItems.leaseReported(held, extended);
     }
   }
 

@@ -93,13 +93,13 @@ final class GatheringProducer implements Producer {
       messages.add(
           key.isEmpty() ? TraceHeaders.add(item.message(), send.context()) : item.message());
     }
-    Parcel parcel = new Parcel(messages, key, send, new CompletableFuture<>(), awake);
+    PendingSend pending = new PendingSend(messages, key, send, new CompletableFuture<>(), awake);
     try {
-      buffer.add(parcel, onSender() ? Duration.ZERO : timeout);
+      buffer.add(pending, onSender() ? Duration.ZERO : timeout);
     } catch (QueratorException e) {
-      fail(parcel, e);
+      fail(pending, e);
     }
-    return parcel.answer();
+    return pending.answer();
   }
 
   private void warnOfBroadReplace(QueueProduceItem item) {
@@ -117,12 +117,14 @@ final class GatheringProducer implements Producer {
   }
 
   private void sendAll() {
-    for (List<Parcel> parcels = buffer.take(); !parcels.isEmpty(); parcels = buffer.take()) {
+    for (List<PendingSend> pendingSends = buffer.take();
+        !pendingSends.isEmpty();
+        pendingSends = buffer.take()) {
       try {
-        send(withoutOverdue(parcels));
-        letCallersWake(parcels);
+        send(withoutOverdue(pendingSends));
+        letCallersWake(pendingSends);
       } catch (Throwable e) {
-        parcels.forEach(parcel -> parcel.answer().completeExceptionally(e));
+        pendingSends.forEach(pending -> pending.answer().completeExceptionally(e));
       }
     }
     ended.complete(true);
@@ -130,7 +132,7 @@ final class GatheringProducer implements Producer {
 
   /// Waits briefly for callers to wake up, so that threads that produce in a loop can join the next
   /// call. Otherwise they would form two alternating groups, which doubles the number of calls.
-  private static void letCallersWake(List<Parcel> answered) throws InterruptedException {
+  private static void letCallersWake(List<PendingSend> answered) throws InterruptedException {
     long untilNanos = System.nanoTime() + WAKING_MAX.toNanos();
     for (int i = answered.size() - 1; i >= 0; i--) {
       answered.get(i).awake().await(untilNanos - System.nanoTime(), TimeUnit.NANOSECONDS);
@@ -138,79 +140,79 @@ final class GatheringProducer implements Producer {
   }
 
   /// While no node answers, a caller must not wait for the timeouts of all calls before its own.
-  private List<Parcel> withoutOverdue(List<Parcel> parcels) {
-    List<Parcel> timely = new ArrayList<>(parcels.size());
-    for (Parcel parcel : parcels) {
-      if (parcel.waited().compareTo(timeout) < 0) {
-        timely.add(parcel);
+  private List<PendingSend> withoutOverdue(List<PendingSend> pendingSends) {
+    List<PendingSend> timely = new ArrayList<>(pendingSends.size());
+    for (PendingSend pending : pendingSends) {
+      if (pending.waited().compareTo(timeout) < 0) {
+        timely.add(pending);
       } else {
         fail(
-            parcel,
+            pending,
             SendBuffer.notSent("the calls before it took over " + GoDuration.format(timeout)));
       }
     }
     return timely;
   }
 
-  private void send(List<Parcel> parcels) {
-    if (parcels.isEmpty()) {
+  private void send(List<PendingSend> pendingSends) {
+    if (pendingSends.isEmpty()) {
       return;
     }
     try {
-      answer(parcels, call(parcels));
+      answer(pendingSends, call(pendingSends));
     } catch (QueratorException e) {
       boolean ofOne =
           Failures.isOfContent(e)
               && !e.is(RefusalCode.NO_QUEUE)
               && e.outcome() == Outcome.NOT_EXECUTED;
-      if (ofOne && parcels.size() > 1) {
+      if (ofOne && pendingSends.size() > 1) {
         // Bisect the batch to find the caller whose items are rejected.
-        send(parcels.subList(0, parcels.size() / 2));
-        send(parcels.subList(parcels.size() / 2, parcels.size()));
+        send(pendingSends.subList(0, pendingSends.size() / 2));
+        send(pendingSends.subList(pendingSends.size() / 2, pendingSends.size()));
       } else {
-        parcels.forEach(parcel -> fail(parcel, e));
+        pendingSends.forEach(pending -> fail(pending, e));
       }
     }
   }
 
-  private Reply call(List<Parcel> parcels) {
+  private Reply call(List<PendingSend> pendingSends) {
     QueueProduceRequest.Builder request =
         QueueProduceRequest.newBuilder()
             .setQueueName(queue)
-            .setIdempotencyKey(parcels.get(0).key());
-    parcels.forEach(parcel -> request.addAllItems(parcel.items()));
+            .setIdempotencyKey(pendingSends.get(0).key());
+    pendingSends.forEach(pending -> request.addAllItems(pending.items()));
     String trace = "";
     // A node puts the trace of the call on items that have none, which may be another caller's.
     if (!request.getIdempotencyKey().isEmpty()
         || request.getItemsList().stream()
             .allMatch(item -> item.containsHeaders(TraceParent.HEADER))) {
-      List<Context> sends = parcels.stream().map(parcel -> parcel.send().context()).toList();
+      List<Context> sends = pendingSends.stream().map(pending -> pending.send().context()).toList();
       trace = TraceHeaders.parent(TraceHeaders.leading(sends));
     }
     return TraceParent.with(trace, () -> calls.produce(request));
   }
 
-  private void answer(List<Parcel> parcels, Reply reply) {
+  private void answer(List<PendingSend> pendingSends, Reply reply) {
     Iterator<String> ids = reply.getIdsList().iterator();
     Set<Integer> duplicates = Set.copyOf(reply.getDuplicatesList());
     int index = 0;
-    for (Parcel parcel : parcels) {
+    for (PendingSend pending : pendingSends) {
       // The producer's own retries are not reported as repeats.
-      boolean repeated = reply.getRepeated() && !parcel.key().isEmpty();
-      List<Produced> produced = new ArrayList<>(parcel.items().size());
-      for (int i = 0; i < parcel.items().size(); i++) {
+      boolean repeated = reply.getRepeated() && !pending.key().isEmpty();
+      List<Produced> produced = new ArrayList<>(pending.items().size());
+      for (int i = 0; i < pending.items().size(); i++) {
         String id = ids.hasNext() ? ids.next() : "";
         produced.add(
             new Produced(reply.getPartition(), id, repeated, duplicates.contains(index++)));
       }
-      telemetry.sent(parcel.send(), produced);
-      parcel.answer().complete(produced);
+      telemetry.sent(pending.send(), produced);
+      pending.answer().complete(produced);
     }
   }
 
-  private void fail(Parcel parcel, QueratorException failure) {
-    telemetry.notSent(parcel.send(), parcel.items().size(), failure);
-    parcel.answer().completeExceptionally(failure);
+  private void fail(PendingSend pending, QueratorException failure) {
+    telemetry.notSent(pending.send(), pending.items().size(), failure);
+    pending.answer().completeExceptionally(failure);
   }
 
   @Override

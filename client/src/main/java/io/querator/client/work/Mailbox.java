@@ -28,7 +28,7 @@ final class Mailbox implements AutoCloseable {
   private final BlockingQueue<Runnable> messages = new LinkedBlockingQueue<>();
   private final AtomicInteger threadCount = new AtomicInteger();
   private final ExecutorService threads;
-  private final Relay relay = new Relay(this::onThread);
+  private final OnDemandExecutor onDemand = new OnDemandExecutor(this::onThread);
   private final long originNanos = System.nanoTime();
   private long nowNanos;
   private long wakeAtNanos = NEVER;
@@ -83,7 +83,7 @@ final class Mailbox implements AutoCloseable {
 
   /// Runs `work` on another thread, and then runs the action that it returns on the loop's thread.
   Errand run(Supplier<Runnable> work) {
-    return runBy(relay, work);
+    return runBy(onDemand, work);
   }
 
   private Errand runBy(Executor executor, Supplier<Runnable> work) {
@@ -106,7 +106,7 @@ final class Mailbox implements AutoCloseable {
 
   /// Makes a call on another thread, and then runs one of the callbacks on the loop's thread.
   <A> Errand call(Supplier<A> call, Consumer<A> answered, Consumer<QueratorException> failed) {
-    // Bypass the relay, so that an extension does not wait for a thousand handlers to get threads.
+    // Bypass `onDemand`, so that an extension does not wait for a thousand handlers to get threads.
     return runBy(
         this::onThread,
         () -> {

@@ -38,7 +38,7 @@ final class Polls {
   private static final Duration FAILURE_KEPT = Duration.ofSeconds(10);
 
   private final Mailbox mailbox;
-  private final Hand hand;
+  private final HeldItems heldItems;
   private final WorkerSettings.Polling settings;
 
   /// By queue name. The queue that has waited longest for its turn comes first.
@@ -69,9 +69,12 @@ final class Polls {
   private record Polled(QueueLeaseResponse answer, boolean queueEmpty) {}
 
   Polls(
-      Mailbox mailbox, Collection<QueueCalls> queues, Hand hand, WorkerSettings.Polling settings) {
+      Mailbox mailbox,
+      Collection<QueueCalls> queues,
+      HeldItems heldItems,
+      WorkerSettings.Polling settings) {
     this.mailbox = mailbox;
-    this.hand = hand;
+    this.heldItems = heldItems;
     this.settings = settings;
     this.allowed = settings.maxItems();
     queues.forEach(calls -> sources.put(calls.queue(), new Source(mailbox, calls, settings)));
@@ -113,16 +116,16 @@ final class Polls {
   }
 
   private boolean isSuspended() {
-    return closed || hand.isIsolating();
+    return closed || heldItems.isIsolating();
   }
 
   private long left() {
     // An unlimited worker must not overflow.
-    return allowed + Math.min(hand.uncounted(), Long.MAX_VALUE - Math.max(0, allowed));
+    return allowed + Math.min(heldItems.uncounted(), Long.MAX_VALUE - Math.max(0, allowed));
   }
 
   private int free() {
-    return hand.freeSlots() - reserved;
+    return heldItems.freeSlots() - reserved;
   }
 
   void turn() {
@@ -202,7 +205,7 @@ final class Polls {
     source.refills = 0;
     source.waiting++;
     // A leased item may be retried, so an empty poll counts only if the worker held no items.
-    boolean last = settings.stopWhenEmpty() && hand.unsettled().isEmpty();
+    boolean last = settings.stopWhenEmpty() && heldItems.unsettled().isEmpty();
     long deliveriesBefore = deliveries;
     Supplier<Polled> call =
         () -> {
@@ -234,7 +237,7 @@ final class Polls {
     failingUntil = 0;
     order.source().answered(order.clientId());
     deliveries += answer.getItemsCount() > 0 ? 1 : 0;
-    hand.take(order.source().calls.queue(), answer, !closed);
+    heldItems.take(order.source().calls.queue(), answer, !closed);
   }
 
   void undelivered(Order order) {

@@ -11,26 +11,26 @@ import java.util.List;
 import java.util.concurrent.locks.Condition;
 import java.util.concurrent.locks.ReentrantLock;
 
-/// The parcels that wait for a producer's next call, in order. Many threads add, one takes; a lock
+/// The sends that wait for a producer's next call, in order. Many threads add, one takes; a lock
 /// guards all state.
 final class SendBuffer {
   static final int ITEMS_MAX = 10_000;
   private static final long BYTES_MAX = 32L * 1024 * 1024;
 
-  /// Below the 1 MiB that nginx allows a request by default. A larger parcel goes alone.
+  /// Below the 1 MiB that nginx allows a request by default. A larger send goes alone.
   private static final long CALL_BYTES_MAX = 1_000_000;
 
   private final ReentrantLock lock = new ReentrantLock();
   private final Condition filled = lock.newCondition();
   private final Condition emptied = lock.newCondition();
-  private final Deque<Parcel> parcels = new ArrayDeque<>();
+  private final Deque<PendingSend> pendingSends = new ArrayDeque<>();
   private int items;
   private long bytes;
   private boolean closed;
 
   /// @param timeout how long to wait for room
   /// @throws QueratorException if it is not added
-  void add(Parcel parcel, Duration timeout) {
+  void add(PendingSend pending, Duration timeout) {
     lock.lock();
     try {
       long leftNanos = timeout.toNanos();
@@ -43,9 +43,9 @@ final class SendBuffer {
       if (closed) {
         throw notSent("the producer is closed");
       }
-      parcels.add(parcel);
-      items += parcel.items().size();
-      bytes += parcel.bytes();
+      pendingSends.add(pending);
+      items += pending.items().size();
+      bytes += pending.bytes();
       filled.signal();
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
@@ -59,11 +59,11 @@ final class SendBuffer {
     return new QueratorException("item not sent; " + reason, Outcome.NOT_EXECUTED);
   }
 
-  /// Waits for parcels, and takes as many as fit in one call. Returns none once closed and drained.
-  List<Parcel> take() {
+  /// Waits for sends, and takes as many as fit in one call. Returns none once closed and drained.
+  List<PendingSend> take() {
     lock.lock();
     try {
-      while (parcels.isEmpty() && !closed) {
+      while (pendingSends.isEmpty() && !closed) {
         filled.awaitUninterruptibly();
       }
       emptied.signalAll();
@@ -73,19 +73,19 @@ final class SendBuffer {
     }
   }
 
-  private List<Parcel> gather() {
-    List<Parcel> taken = new ArrayList<>();
+  private List<PendingSend> gather() {
+    List<PendingSend> taken = new ArrayList<>();
     int callItems = 0;
     long callBytes = 0;
-    while (!parcels.isEmpty()) {
-      Parcel next = parcels.getFirst();
+    while (!pendingSends.isEmpty()) {
+      PendingSend next = pendingSends.getFirst();
       callItems += next.items().size();
       callBytes += next.bytes();
       boolean fits = callItems <= Limits.PRODUCE_ITEMS_MAX && callBytes <= CALL_BYTES_MAX;
       if (!taken.isEmpty() && !(fits && next.key().isEmpty() && taken.get(0).key().isEmpty())) {
         break;
       }
-      taken.add(parcels.removeFirst());
+      taken.add(pendingSends.removeFirst());
       items -= next.items().size();
       bytes -= next.bytes();
     }

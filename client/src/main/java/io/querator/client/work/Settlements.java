@@ -29,7 +29,7 @@ final class Settlements {
 
   private final Mailbox mailbox;
   private final Queues queues;
-  private final Hand hand;
+  private final HeldItems heldItems;
   private final Polls polls;
 
   /// Lanes in which a call is under way or has failed, and when the next may begin.
@@ -65,17 +65,17 @@ final class Settlements {
     }
   }
 
-  Settlements(Mailbox mailbox, Queues queues, Hand hand, Polls polls) {
+  Settlements(Mailbox mailbox, Queues queues, HeldItems heldItems, Polls polls) {
     this.mailbox = mailbox;
     this.queues = queues;
-    this.hand = hand;
+    this.heldItems = heldItems;
     this.polls = polls;
   }
 
   void turn() {
     closedUntil.values().removeIf(mailbox::due);
     Map<Lane, List<Held>> ready = new LinkedHashMap<>();
-    for (Held held : hand.unsettled()) {
+    for (Held held : heldItems.unsettled()) {
       Lane lane =
           held.ending == null || held.delivery.isGathering()
               ? null
@@ -148,7 +148,7 @@ final class Settlements {
 
   private void answered(Lane lane, Batch batch, QueueCalls.Missed missed) {
     Set<String> gone = missed.gone();
-    if (lane.kind() == Ending.Kind.COMPLETED && hand.prefetch().allowsGathering()) {
+    if (lane.kind() == Ending.Kind.COMPLETED && heldItems.prefetch().allowsGathering()) {
       closedUntil.put(lane, mailbox.after(GATHER));
     } else {
       closedUntil.remove(lane);
@@ -156,18 +156,18 @@ final class Settlements {
     for (Held held : batch.items()) {
       if (gone.contains(held.item.id())) {
         // Another client may have returned the item to the queue, along with its group.
-        hand.followers().dropBehind(held);
+        heldItems.followers().dropBehind(held);
       }
       if (missed.cancelled().contains(held.item.id())) {
         held.item.setCancelMessage("");
-        hand.settle(held, Ending.RELEASED);
+        heldItems.settle(held, Ending.RELEASED);
         continue;
       }
       // If the item is gone before its lease ends, a call whose response was lost has settled it.
       if (gone.contains(held.item.id()) && held.leaseEndsAt <= mailbox.now()) {
-        hand.lose(held);
+        heldItems.lose(held);
       } else {
-        hand.settle(held, held.decided());
+        heldItems.settle(held, held.decided());
       }
     }
   }
@@ -210,7 +210,7 @@ final class Settlements {
     boolean useless = Failures.isLasting(failure) || lane.calls().client().isClosed();
     for (Held held : batch.items()) {
       if (harmful || useless || held.leaseEndsAt <= mailbox.now()) {
-        hand.lose(held);
+        heldItems.lose(held);
       }
     }
     if (Failures.isOfAccess(failure) || failure.is(RefusalCode.TOO_OLD)) {

@@ -160,7 +160,7 @@ final class Throwables {
   private static String frames(String heading, Throwable thrown, int bytesMax) {
     StringBuilder kept = new StringBuilder();
     for (StackTraceElement frame : thrown.getStackTrace()) {
-      if (frame.getClassName().equals(Hand.class.getName())) {
+      if (frame.getClassName().equals(HeldItems.class.getName())) {
         break;
       }
       String line = "\n\tat " + frame;

@@ -12,7 +12,7 @@ final class WorkLoop {
 
   private final WorkerSettings settings;
   private final Mailbox mailbox;
-  private final Hand hand;
+  private final HeldItems heldItems;
   private final Polls polls;
   private final Extensions extensions;
   private final CancelChecks cancelChecks;
@@ -24,11 +24,11 @@ final class WorkLoop {
   WorkLoop(Queues queues, WorkerSettings settings, Mailbox mailbox) {
     this.mailbox = mailbox;
     this.settings = settings;
-    this.hand = new Hand(mailbox, queues, settings);
-    this.polls = new Polls(mailbox, queues.all(), hand, settings.polling());
-    this.extensions = new Extensions(mailbox, queues, hand);
-    this.cancelChecks = new CancelChecks(mailbox, queues, hand);
-    this.settlements = new Settlements(mailbox, queues, hand, polls);
+    this.heldItems = new HeldItems(mailbox, queues, settings);
+    this.polls = new Polls(mailbox, queues.all(), heldItems, settings.polling());
+    this.extensions = new Extensions(mailbox, queues, heldItems);
+    this.cancelChecks = new CancelChecks(mailbox, queues, heldItems);
+    this.settlements = new Settlements(mailbox, queues, heldItems, polls);
   }
 
   /// @throws QueratorException after a clean stop, if a rejected call caused the stop
@@ -38,10 +38,10 @@ final class WorkLoop {
       do {
         mailbox.receive();
         turn();
-      } while (!(polls.isDone() && hand.isDone()) && !mailbox.due(abandonAt));
+      } while (!(polls.isDone() && heldItems.isDone()) && !mailbox.due(abandonAt));
       abandon();
     } finally {
-      hand.cancelAll();
+      heldItems.cancelAll();
       mailbox.close();
     }
     if (polls.refusal().isPresent()) {
@@ -54,13 +54,13 @@ final class WorkLoop {
       stopAfter(settings.patience().grace());
     }
     if (mailbox.due(cancelAt)) {
-      hand.cancelAll();
+      heldItems.cancelAll();
     }
     extensions.turn();
     cancelChecks.turn();
-    hand.turn();
+    heldItems.turn();
     if (polls.isQuiet()) {
-      hand.startIsolated();
+      heldItems.startIsolated();
     }
     settlements.turn();
     polls.turn();
@@ -68,7 +68,7 @@ final class WorkLoop {
   }
 
   private WorkerHealth assess() {
-    if (hand.isStuck()) {
+    if (heldItems.isStuck()) {
       return WorkerHealth.STUCK;
     }
     if (cancelAt != Mailbox.NEVER) {
@@ -84,9 +84,9 @@ final class WorkLoop {
 
   /// Marks all unsettled items as lost, and waits briefly for the listener to be notified.
   private void abandon() throws InterruptedException {
-    hand.unsettled().forEach(hand::lose);
+    heldItems.unsettled().forEach(heldItems::lose);
     long until = mailbox.after(Polls.SHORT);
-    while (!hand.isDone() && !mailbox.due(until)) {
+    while (!heldItems.isDone() && !mailbox.due(until)) {
       mailbox.receive();
     }
   }
@@ -95,7 +95,7 @@ final class WorkLoop {
   void stop(Duration grace) {
     mailbox.post(() -> {
       if (cancelAt == Mailbox.NEVER) {
-        hand.tell(settings.onStopping());
+        heldItems.tell(settings.onStopping());
       }
       stopAfter(grace);
     });
@@ -103,13 +103,13 @@ final class WorkLoop {
 
   private void stopAfter(Duration grace) {
     polls.close();
-    hand.releaseWaiting();
+    heldItems.releaseWaiting();
     cancelAt = Math.min(cancelAt, mailbox.after(grace));
     abandonAt = cancelAt + settings.patience().cancelTimeout().plus(LAST_CALLS).toNanos();
   }
 
   /// Called by any thread.
   Summary summary() {
-    return hand.summary();
+    return heldItems.summary();
   }
 }

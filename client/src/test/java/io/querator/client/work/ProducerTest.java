@@ -132,19 +132,19 @@ final class ProducerTest {
   void takesNoMoreThanItHasRoomFor() {
     SendBuffer buffer = new SendBuffer();
     Telemetry telemetry = new Telemetry(OpenTelemetry.noop(), node.client().settings(), "q", false);
-    Parcel parcel =
-        new Parcel(
+    PendingSend pending =
+        new PendingSend(
             List.of(NewItem.text("a").message()),
             "",
             telemetry.send(1),
             new CompletableFuture<>(),
             new CountDownLatch(0));
-    IntStream.range(0, SendBuffer.ITEMS_MAX).forEach(_ -> buffer.add(parcel, Duration.ZERO));
+    IntStream.range(0, SendBuffer.ITEMS_MAX).forEach(_ -> buffer.add(pending, Duration.ZERO));
 
-    assertThatThrownBy(() -> buffer.add(parcel, Duration.ofMillis(1)))
+    assertThatThrownBy(() -> buffer.add(pending, Duration.ofMillis(1)))
         .hasMessage("item not sent; 10000 others wait to be sent");
     assertThat(buffer.take()).hasSize(1000);
-    buffer.add(parcel, Duration.ZERO);
+    buffer.add(pending, Duration.ZERO);
   }
 
   @Test

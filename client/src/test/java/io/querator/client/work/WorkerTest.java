@@ -218,7 +218,7 @@ final class WorkerTest {
                 assertThat(failed)
                     .startsWith("false java.lang.StackOverflowError: deep\n\tat ")
                     .contains("WorkerTest.java")
-                    .doesNotContain("Hand.java"),
+                    .doesNotContain("HeldItems.java"),
             rejected -> assertThat(rejected).isEqualTo("true never"));
     assertThat(worker.await()).isEqualTo(new Summary(1, 1, 1, 1, 0));
     assertThat(told)

@@ -10,13 +10,13 @@ import java.util.concurrent.atomic.AtomicBoolean;
 ///
 /// While tasks are queued, one additional thread is always being started. A single thread can thus
 /// run many short tasks, and a task that blocks does not hold up the others.
-final class Relay implements Executor {
+final class OnDemandExecutor implements Executor {
   private final Executor threads;
   private final Queue<Runnable> tasks = new ConcurrentLinkedQueue<>();
   private final AtomicBoolean threadComing = new AtomicBoolean();
 
   /// @param threads must run each task immediately on a separate thread
-  Relay(Executor threads) {
+  OnDemandExecutor(Executor threads) {
     this.threads = threads;
   }
 

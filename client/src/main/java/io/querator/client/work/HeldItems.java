@@ -21,7 +21,7 @@ import org.jspecify.annotations.Nullable;
 /// The items that a worker has leased, and their handlers. An item occupies a slot until its
 /// handler has ended and it is settled. The items of a group share one slot. Owned by the
 /// [WorkLoop].
-final class Hand {
+final class HeldItems {
   private static final Duration WARN_AFTER = Duration.ofHours(1);
 
   private final Mailbox mailbox;
@@ -48,7 +48,7 @@ final class Hand {
   /// Read by any thread.
   private final AtomicReference<Summary> summary = new AtomicReference<>(Summary.NONE);
 
-  Hand(Mailbox mailbox, Queues queues, WorkerSettings settings) {
+  HeldItems(Mailbox mailbox, Queues queues, WorkerSettings settings) {
     this.mailbox = mailbox;
     this.queues = queues;
     this.settings = settings;

@@ -11,7 +11,7 @@ import java.util.concurrent.CountDownLatch;
 /// @param key the caller's idempotency key, or empty
 /// @param send the span, which also records when the items were submitted
 /// @param awake released once the caller is not blocked on the result
-record Parcel(
+record PendingSend(
     List<QueueProduceItem> items,
     String key,
     Telemetry.Operation send,

@@ -10,14 +10,14 @@ import java.util.concurrent.Phaser;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
 
-final class RelayTest {
+final class OnDemandExecutorTest {
   @Test
   void givesEachTaskThatBlocksAThread() throws Exception {
-    Relay relay = new Relay(Thread.ofPlatform().daemon()::start);
+    OnDemandExecutor onDemand = new OnDemandExecutor(Thread.ofPlatform().daemon()::start);
     Phaser together = new Phaser(100);
 
     for (int i = 0; i < 100; i++) {
-      relay.execute(together::arriveAndAwaitAdvance);
+      onDemand.execute(together::arriveAndAwaitAdvance);
     }
 
     assertThat(together.awaitAdvanceInterruptibly(0, 1, TimeUnit.MINUTES)).isEqualTo(1);
@@ -26,10 +26,10 @@ final class RelayTest {
   @Test
   void runsShortTasksOnOneThreadAndPassesNoInterruptOn() {
     Deque<Runnable> called = new ArrayDeque<>();
-    Relay relay = new Relay(called::add);
+    OnDemandExecutor onDemand = new OnDemandExecutor(called::add);
     List<Boolean> interrupted = new ArrayList<>();
     for (int i = 0; i < 100; i++) {
-      relay.execute(() -> {
+      onDemand.execute(() -> {
         interrupted.add(Thread.currentThread().isInterrupted());
         Thread.currentThread().interrupt();
       });
