@@ -199,8 +199,8 @@ public final class Partition {
   }
 
   /// Whether the partition has stored something that 0.4.0 cannot read.
-  public boolean usesLoopFormat() {
-    return loop.usesLoopFormat();
+  public boolean usesLoopAndHandlerFormat() {
+    return loop.usesLoopAndHandlerFormat();
   }
 
   /// Whether the partition has had kept items, follow-ups or parts.

@@ -271,7 +271,7 @@ final class CheckpointsTest {
 
     harness.restart();
 
-    assertThat(harness.loop.usesLoopFormat()).isEqualTo(locks);
+    assertThat(harness.loop.usesLoopAndHandlerFormat()).isEqualTo(locks);
   }
 
   @Test

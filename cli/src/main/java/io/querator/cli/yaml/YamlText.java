@@ -126,9 +126,9 @@ public final class YamlText {
     String advice =
         line > lines.size()
             ? ""
-            : Slips.quotingAdvice(lines.get(line - 1), context.contains("flow"));
+            : YamlHints.quotingAdvice(lines.get(line - 1), context.contains("flow"));
     if (advice.isEmpty() || !advice(line).isEmpty()) {
-      advice = Slips.advice(lines.subList(0, Math.min(line, lines.size())), 1);
+      advice = YamlHints.advice(lines.subList(0, Math.min(line, lines.size())), 1);
     }
     if (advice.isEmpty() && start < line && context.contains("scanning")) {
       advice = "; it starts in line " + start;
@@ -139,12 +139,12 @@ public final class YamlText {
 
   /// Returns a hint about hard-to-see characters in a line, to append to an error. It can be empty.
   public String advice(int line) {
-    return line > lines.size() ? "" : Slips.advice(lines.subList(line - 1, line), line);
+    return line > lines.size() ? "" : YamlHints.advice(lines.subList(line - 1, line), line);
   }
 
   /// Whether a value is in typographic quotes, which YAML reads as a part of the value.
   public static boolean hasTypographicQuotes(ScalarNode scalar) {
-    return scalar.isPlain() && Slips.isQuoted(scalar.getValue());
+    return scalar.isPlain() && YamlHints.isQuoted(scalar.getValue());
   }
 
   /// Reads a boolean as YAML 1.1 or 1.2 spells it.

@@ -1,7 +1,7 @@
 package io.querator.node.check;
 
 import io.querator.cluster.NodeId;
-import io.querator.node.check.Testimony.Kind;
+import io.querator.node.check.MarkerReport.Kind;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -12,8 +12,8 @@ import java.util.stream.Stream;
 /// The node that has been confirmed for the longest time prevails. If no node is confirmed, as
 /// after a start of the whole cluster or a database failover, a majority of the seed nodes decides.
 ///
-/// @param testimonies the answers by node, including this node's own [Kind#SAME]
-record Comparison(Set<NodeId> seeds, Map<NodeId, Testimony> testimonies) {
+/// @param reports the answers by node, including this node's own [Kind#SAME]
+record Comparison(Set<NodeId> seeds, Map<NodeId, MarkerReport> reports) {
   enum Verdict {
     CONFIRMED,
     /// The nodes that prevail use a different database.
@@ -61,13 +61,13 @@ record Comparison(Set<NodeId> seeds, Map<NodeId, Testimony> testimonies) {
   }
 
   private boolean isConfirmedElsewhere(NodeId node) {
-    Testimony answer = testimonies.get(node);
+    MarkerReport answer = reports.get(node);
     return answer != null && answer.kind() == Kind.DIFFERENT && answer.confirmedMillis() > 0;
   }
 
   /// Returns the nodes that gave this kind of answer, sorted by name.
   List<NodeId> nodes(Kind kind) {
-    return testimonies.entrySet().stream()
+    return reports.entrySet().stream()
         .filter(entry -> entry.getValue().kind() == kind)
         .map(Map.Entry::getKey)
         .sorted()
@@ -75,9 +75,9 @@ record Comparison(Set<NodeId> seeds, Map<NodeId, Testimony> testimonies) {
   }
 
   long longestConfirmed(Kind kind) {
-    return testimonies.values().stream()
+    return reports.values().stream()
         .filter(one -> one.kind() == kind)
-        .mapToLong(Testimony::confirmedMillis)
+        .mapToLong(MarkerReport::confirmedMillis)
         .max()
         .orElse(0);
   }

@@ -2,8 +2,8 @@ package io.querator.node.check;
 
 import io.querator.cluster.NodeId;
 import io.querator.node.check.Comparison.Verdict;
-import io.querator.node.check.Standing.Confirmed;
-import io.querator.node.check.Standing.Mismatch;
+import io.querator.node.check.IdentityStatus.Confirmed;
+import io.querator.node.check.IdentityStatus.Mismatch;
 import io.querator.node.peer.message.Wire;
 import io.querator.service.stats.Finding;
 import io.querator.storage.Markers;
@@ -51,9 +51,9 @@ final class DatabaseCheck {
   private static final String NO_WITNESS = "too few seed nodes answer and can use this database";
   private static final Logger log = LoggerFactory.getLogger(DatabaseCheck.class);
 
-  /// @param server the database server to which the standing applies
+  /// @param server the database server to which the status applies
   /// @param replaced completes when there is a newer state
-  private record State(Standing standing, String server, CompletableFuture<Boolean> replaced) {}
+  private record State(IdentityStatus status, String server, CompletableFuture<Boolean> replaced) {}
 
   private final String name;
   private final String wireName;
@@ -62,7 +62,8 @@ final class DatabaseCheck {
   private final InstantSource clock;
   private final Semaphore wakeUps = new Semaphore(0);
   private final CompletableFuture<Boolean> confirmed = new CompletableFuture<>();
-  private volatile State state = new State(new Standing.Unproven(), "", new CompletableFuture<>());
+  private volatile State state =
+      new State(new IdentityStatus.Unproven(), "", new CompletableFuture<>());
   private volatile @Nullable Marker written;
   private volatile @Nullable Marker lastConfirmed;
   private volatile boolean failing;
@@ -94,7 +95,7 @@ final class DatabaseCheck {
       while (!closed) {
         wakeUps.drainPermits();
         round();
-        unusableRounds = state.standing().isUsable() ? 0 : unusableRounds + 1;
+        unusableRounds = state.status().isUsable() ? 0 : unusableRounds + 1;
         boolean _ = wakeUps.tryAcquire(pause(unusableRounds).toMillis(), TimeUnit.MILLISECONDS);
       }
     } catch (InterruptedException e) {
@@ -103,10 +104,10 @@ final class DatabaseCheck {
   }
 
   private Duration pause(int unusableRounds) {
-    return switch (state.standing()) {
+    return switch (state.status()) {
       case Confirmed _ -> repeated.isDone() ? CONFIRMED_PAUSE : PAUSE;
-      case Mismatch _, Standing.Presumed _ -> PAUSE;
-      case Standing.Unproven _, Standing.Changed _, Standing.Waiting _ ->
+      case Mismatch _, IdentityStatus.Presumed _ -> PAUSE;
+      case IdentityStatus.Unproven _, IdentityStatus.Changed _, IdentityStatus.Waiting _ ->
           unusableRounds < URGENT_ROUNDS ? URGENT_PAUSE : PAUSE;
     };
   }
@@ -142,27 +143,27 @@ final class DatabaseCheck {
     long began = System.nanoTime();
     Marker marker = write(open.markers());
     failing = false;
-    Comparison comparison = witnesses.compare(wireName, marker, state.standing(), open.markers());
+    Comparison comparison = witnesses.compare(wireName, marker, state.status(), open.markers());
     // A failover during the round can lose the marker, and the answers then prove nothing.
     if (!open.markers().contains(marker) || !open.store().server().equals(state.server())) {
-      publish(state.standing().interrupted(), open.store().server());
+      publish(state.status().interrupted(), open.store().server());
       return;
     }
-    Standing before = state.standing();
+    IdentityStatus before = state.status();
     publish(before.after(comparison, began), state.server());
     requested.complete(true);
-    logChange(before, state.standing());
-    boolean isConfirmed = state.standing() instanceof Confirmed;
+    logChange(before, state.status());
+    boolean isConfirmed = state.status() instanceof Confirmed;
     lastConfirmed = isConfirmed ? marker : null;
     // Without a confirmation, the next node to start may still need the old markers.
-    if (state.standing().isUsable() && confirmed.complete(true) && isConfirmed) {
+    if (state.status().isUsable() && confirmed.complete(true) && isConfirmed) {
       open.markers().deleteBefore(clock.millis() - MARKER_AGE_MAX.toMillis());
     }
   }
 
   private void follow(String server) {
     if (!server.equals(state.server())) {
-      publish(state.standing().interrupted(), server);
+      publish(state.status().interrupted(), server);
     }
   }
 
@@ -175,7 +176,7 @@ final class DatabaseCheck {
         written = next;
         return next;
       }
-      publish(state.standing().interrupted(), state.server());
+      publish(state.status().interrupted(), state.server());
     }
     Marker first = new Marker(UUID.randomUUID(), clock.millis());
     markers.add(first);
@@ -183,13 +184,13 @@ final class DatabaseCheck {
     return first;
   }
 
-  private void publish(Standing standing, String server) {
+  private void publish(IdentityStatus status, String server) {
     State before = state;
-    state = new State(standing, server, new CompletableFuture<>());
+    state = new State(status, server, new CompletableFuture<>());
     before.replaced().complete(true);
   }
 
-  private void logChange(Standing before, Standing now) {
+  private void logChange(IdentityStatus before, IdentityStatus now) {
     if (now instanceof Mismatch mismatch && !(before instanceof Mismatch)) {
       Finding finding = describe(mismatch);
       log.atError()
@@ -197,7 +198,7 @@ final class DatabaseCheck {
           .addKeyValue("cause", finding.cause())
           .addKeyValue("remedy", finding.remedy())
           .log("this node uses a different database than the cluster");
-    } else if (now instanceof Standing.Presumed && !before.isUsable()) {
+    } else if (now instanceof IdentityStatus.Presumed && !before.isUsable()) {
       log.atWarn()
           .addKeyValue("storage", name)
           .log("using a new database server that no other node has confirmed yet");
@@ -241,13 +242,13 @@ final class DatabaseCheck {
     if (!open.store().server().equals(server)) {
       throw new StorageException.Unavailable("the database server has just changed", null);
     }
-    if (!unbroken && known.standing().isUsable()) {
+    if (!unbroken && known.status().isUsable()) {
       wakeUps.release();
     }
     return Wire.MarkerAnswer.newBuilder()
         .setFound(found)
-        .setOverruled(known.standing().isOverruledByAConfirmedNode())
-        .setConfirmedMillis(unbroken ? known.standing().confirmedMillis(System.nanoTime()) : 0)
+        .setOverruled(known.status().isOverruledByAConfirmedNode())
+        .setConfirmedMillis(unbroken ? known.status().confirmedMillis(System.nanoTime()) : 0)
         .build();
   }
 
@@ -263,12 +264,12 @@ final class DatabaseCheck {
     }
     while (true) {
       State known = state;
-      if (known.standing() instanceof Mismatch mismatch) {
+      if (known.status() instanceof Mismatch mismatch) {
         throw new StorageException.Unavailable(describe(mismatch).cause(), null);
       }
       if (!known.server().equals(database.get().store().server())) {
         wakeUps.release();
-      } else if (known.standing().isUsable()) {
+      } else if (known.status().isUsable()) {
         return;
       }
       long wait = deadline - System.nanoTime();
@@ -294,14 +295,14 @@ final class DatabaseCheck {
   }
 
   Optional<Finding> mismatch() {
-    return state.standing() instanceof Mismatch mismatch
+    return state.status() instanceof Mismatch mismatch
         ? Optional.of(describe(mismatch))
         : Optional.empty();
   }
 
   private Finding describe(Mismatch mismatch) {
     NodeId node = witnesses.node();
-    List<NodeId> nodes = mismatch.evidence().nodes(Testimony.Kind.DIFFERENT);
+    List<NodeId> nodes = mismatch.evidence().nodes(MarkerReport.Kind.DIFFERENT);
     String others =
         nodes.stream()
             .map(NodeId::value)

@@ -6,7 +6,7 @@ import io.querator.cluster.NodeId;
 import io.querator.cluster.link.ControlPlane;
 import io.querator.cluster.link.PeerException;
 import io.querator.cluster.link.PeerLink;
-import io.querator.node.check.Testimony.Kind;
+import io.querator.node.check.MarkerReport.Kind;
 import io.querator.node.peer.message.Wire;
 import io.querator.storage.Markers;
 import io.querator.storage.Markers.Marker;
@@ -60,8 +60,9 @@ final class Witnesses {
   ///
   /// @param storage as in [Wire.MarkerQuery]
   /// @param markers those of this node's database
-  Comparison compare(String storage, Marker marker, Standing own, Markers markers) {
-    boolean serves = !(own instanceof Standing.Unproven || own instanceof Standing.Mismatch);
+  Comparison compare(String storage, Marker marker, IdentityStatus own, Markers markers) {
+    boolean serves =
+        !(own instanceof IdentityStatus.Unproven || own instanceof IdentityStatus.Mismatch);
     byte[] query =
         Wire.MarkerQuery.newBuilder()
             .setStorage(storage)
@@ -70,10 +71,10 @@ final class Witnesses {
             .setAcceptsLastMarker(!serves)
             .build()
             .toByteArray();
-    boolean urgent = !own.isUsable() && !(own instanceof Standing.Mismatch);
+    boolean urgent = !own.isUsable() && !(own instanceof IdentityStatus.Mismatch);
     List<NodeId> others = others();
-    Map<NodeId, Testimony> answers = new ConcurrentHashMap<>();
-    answers.put(node, new Testimony(Kind.SAME, own.confirmedMillis(System.nanoTime())));
+    Map<NodeId, MarkerReport> answers = new ConcurrentHashMap<>();
+    answers.put(node, new MarkerReport(Kind.SAME, own.confirmedMillis(System.nanoTime())));
     Set<NodeId> hanging =
         hangingByStorage.computeIfAbsent(storage, _ -> ConcurrentHashMap.newKeySet());
     hanging.retainAll(others);
@@ -83,10 +84,10 @@ final class Witnesses {
       Duration limit = serves && hanging.contains(other) ? HANGING_WAIT : TIMEOUT;
       CompletableFuture<Boolean> answered = new CompletableFuture<>();
       waits.put(other, answered.completeOnTimeout(false, limit.toMillis(), TimeUnit.MILLISECONDS));
-      answers.put(other, new Testimony(Kind.UNKNOWN));
+      answers.put(other, new MarkerReport(Kind.UNKNOWN));
       callers.execute(() -> {
         long asked = System.nanoTime();
-        Testimony answer = ask(other, query, own, markers);
+        MarkerReport answer = ask(other, query, own, markers);
         if (answer.kind() == Kind.UNKNOWN && System.nanoTime() - asked > TIMEOUT.toNanos() / 2) {
           hanging.add(other);
         } else {
@@ -104,7 +105,7 @@ final class Witnesses {
         .join();
     // The next round can begin just before a call of this round reports its timeout.
     waits.forEach((other, answered) -> {
-      if (!answered.getNow(true) && new Testimony(Kind.UNKNOWN).equals(answers.get(other))) {
+      if (!answered.getNow(true) && new MarkerReport(Kind.UNKNOWN).equals(answers.get(other))) {
         hanging.add(other);
       }
     });
@@ -126,7 +127,7 @@ final class Witnesses {
     return Stream.concat(seeds.stream(), oldest).filter(id -> !id.equals(node)).toList();
   }
 
-  private Testimony ask(NodeId other, byte[] query, Standing own, Markers markers) {
+  private MarkerReport ask(NodeId other, byte[] query, IdentityStatus own, Markers markers) {
     try {
       Wire.MarkerAnswer answer =
           Wire.MarkerAnswer.parseFrom(link.call(other, SUBJECT, query, TIMEOUT));
@@ -134,12 +135,12 @@ final class Witnesses {
         return decode(answer, own);
       }
       Marker last = new Marker(UUID.fromString(answer.getLastId()), answer.getLastMillis());
-      return new Testimony(
+      return new MarkerReport(
           markers.contains(last) ? Kind.LAST_MARKER_FOUND : Kind.LAST_MARKER_MISSING);
     } catch (StorageException reportedByTheRound) {
-      return new Testimony(Kind.UNKNOWN);
+      return new MarkerReport(Kind.UNKNOWN);
     } catch (PeerException e) {
-      return new Testimony(
+      return new MarkerReport(
           switch (e.kind()) {
             case REFUSED -> Kind.DOWN;
             case NOT_UNDERSTOOD -> Kind.ABSTAINS;
@@ -150,14 +151,14 @@ final class Witnesses {
     }
   }
 
-  private static Testimony decode(Wire.MarkerAnswer answer, Standing own) {
+  private static MarkerReport decode(Wire.MarkerAnswer answer, IdentityStatus own) {
     // A starting node knows no members, so it may not have asked the node that prevails.
-    if (own instanceof Standing.Unproven && answer.getFound() && answer.getOverruled()) {
-      return new Testimony(Kind.UNKNOWN);
+    if (own instanceof IdentityStatus.Unproven && answer.getFound() && answer.getOverruled()) {
+      return new MarkerReport(Kind.UNKNOWN);
     }
     return answer.getLacksStorage()
-        ? new Testimony(Kind.ABSTAINS)
-        : new Testimony(
+        ? new MarkerReport(Kind.ABSTAINS)
+        : new MarkerReport(
             answer.getFound() ? Kind.SAME : Kind.DIFFERENT, answer.getConfirmedMillis());
   }
 }

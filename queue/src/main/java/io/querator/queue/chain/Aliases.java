@@ -51,7 +51,7 @@ public final class Aliases {
     return head;
   }
 
-  void release(Attachments.LastRow row) {
+  void release(JobRecordCleanup.LastRow row) {
     ItemAlias alias = row.extra().alias();
     if (!alias.isEmpty()) {
       arrivals.remove(row.head().position());

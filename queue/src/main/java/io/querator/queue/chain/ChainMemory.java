@@ -228,7 +228,8 @@ public final class ChainMemory {
   /// Whether version 0.4.0, which would ignore the queue's failure handlers, could still open the
   /// partition.
   boolean mustLockOut(QueueSettings settings) {
-    return !settings.keeping().failureHandlers().isEmpty() && !memory.checkpoints.usesLoopFormat();
+    return !settings.keeping().failureHandlers().isEmpty()
+        && !memory.checkpoints.usesLoopAndHandlerFormat();
   }
 
   /// See [Subscriptions#observe].

@@ -242,10 +242,10 @@ public final class ChainTurn {
     }
   }
 
-  /// Deletes a kept row, and with it the job's [Attachments].
+  /// Deletes a kept row, and with it the job's [JobRecordCleanup].
   public void deleteKept(ItemHead head) {
     new ChainWriter(moves).removeKept(head);
-    if (Attachments.mayExist(memory)) {
+    if (JobRecordCleanup.isNeeded(memory)) {
       deletedKept.add(head);
     } else {
       moves.discards(head);
@@ -273,7 +273,7 @@ public final class ChainTurn {
       return;
     }
     if (chains.mustLockOut(moves.settings())) {
-      moves.useLoopFormat();
+      moves.useLoopAndHandlerFormat();
     }
     chains.suspended.step(store, moves.now());
     // This reads the stored locations, so it must precede the step that adds the missing ones.
@@ -340,7 +340,7 @@ public final class ChainTurn {
     if (!holds.isEmpty()) {
       moves.holds().follow(holds);
     }
-    if (Attachments.mayExist(memory)) {
+    if (JobRecordCleanup.isNeeded(memory)) {
       releaseAttachments();
       aliases.writeArrivals();
     }
@@ -377,7 +377,7 @@ public final class ChainTurn {
   }
 
   private void releaseAttachments() {
-    Attachments attachments = new Attachments(moves);
+    JobRecordCleanup attachments = new JobRecordCleanup(moves);
     attachments.release(ended(one -> one.isLastRow(moves.settings())).toList());
     new RetainedJobs(moves)
         .release(
@@ -388,10 +388,10 @@ public final class ChainTurn {
       int to = Math.min(deletedKept.size(), from + KEPT_EXTRAS_MAX);
       List<ItemHead> page = List.copyOf(deletedKept.subList(from, to));
       Map<Long, ItemExtra> extras = checkedExtras(page);
-      List<Attachments.LastRow> rows = new ArrayList<>();
+      List<JobRecordCleanup.LastRow> rows = new ArrayList<>();
       for (ItemHead head : page) {
         ItemExtra extra = requireNonNull(extras.get(head.position()));
-        rows.add(new Attachments.LastRow(extra.origin(), head, extra));
+        rows.add(new JobRecordCleanup.LastRow(extra.origin(), head, extra));
       }
       attachments.release(rows);
       from = to;
@@ -399,10 +399,10 @@ public final class ChainTurn {
     deletedKept.clear();
   }
 
-  private Stream<Attachments.LastRow> ended(Predicate<Departure> selects) {
+  private Stream<JobRecordCleanup.LastRow> ended(Predicate<Departure> selects) {
     return departures.values().stream()
         .filter(one -> one.ending != null && selects.test(one))
-        .map(one -> new Attachments.LastRow(one.origin(memory.key()), one.head, one.extra()));
+        .map(one -> new JobRecordCleanup.LastRow(one.origin(memory.key()), one.head, one.extra()));
   }
 
   /// Returns items that are being leased, with the counts of their parts. May block.

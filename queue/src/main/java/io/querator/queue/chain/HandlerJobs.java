@@ -49,7 +49,7 @@ record HandlerJobs(ItemMoves moves, IncomingItems incoming, long enqueueAt) {
             .with(ItemChain.handling(new ItemChain.Parent(queue, origin), failure));
     ItemContent content =
         new ItemContent(rule.handler(), failed.reference(), failed.encoding(), failed.payload());
-    moves.useLoopFormat();
+    moves.useLoopAndHandlerFormat();
     moves.totals().produced++;
     ItemHead added =
         incoming.insert(new AddCommand.NewItem(content.with(extra), enqueueAt, null), moves.now());

@@ -36,7 +36,7 @@ record RetainedJobs(ItemMoves moves) {
 
   /// Returns the positions of the retained rows among consecutive `rows`. May block.
   Set<Long> among(List<ItemHead> rows) {
-    if (!moves.memory().checkpoints.usesLoopFormat()) {
+    if (!moves.memory().checkpoints.usesLoopAndHandlerFormat()) {
       return Set.of();
     }
     KeyHash after = KeyKind.RETAINED_JOB.numbered(Position.number(rows.getFirst().position()) - 1);
@@ -54,14 +54,14 @@ record RetainedJobs(ItemMoves moves) {
   }
 
   /// Releases the failed jobs that these handlers' jobs have retained. Blocks if there are any.
-  void release(Stream<Attachments.LastRow> handlers) {
+  void release(Stream<JobRecordCleanup.LastRow> handlers) {
     handlers.gather(Gatherers.windowFixed(PAGE_JOBS)).forEach(this::release);
   }
 
-  private void release(List<Attachments.LastRow> handlers) {
+  private void release(List<JobRecordCleanup.LastRow> handlers) {
     KeptDeaths deaths = new KeptDeaths(moves);
     deaths.read(handlers.stream().map(RetainedJobs::failedOrigin));
-    for (Attachments.LastRow handler : handlers) {
+    for (JobRecordCleanup.LastRow handler : handlers) {
       deaths.of(failedOrigin(handler)).stream()
           .filter(
               kept -> kept.handler() != null && kept.handler().origin().equals(handler.origin()))
@@ -77,7 +77,7 @@ record RetainedJobs(ItemMoves moves) {
     }
   }
 
-  private static String failedOrigin(Attachments.LastRow handler) {
+  private static String failedOrigin(JobRecordCleanup.LastRow handler) {
     return requireNonNull(handler.extra().chain().parent(), "parent").origin();
   }
 }

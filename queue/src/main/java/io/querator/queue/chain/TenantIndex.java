@@ -85,7 +85,7 @@ public final class TenantIndex {
     if (chains.kept == 0) {
       return chains.lastKept + 1;
     }
-    return memory.checkpoints.usesLoopFormat()
+    return memory.checkpoints.usesLoopAndHandlerFormat()
         ? FIRST_NUMBER
         : Math.max(FIRST_NUMBER, chains.keptFrom);
   }

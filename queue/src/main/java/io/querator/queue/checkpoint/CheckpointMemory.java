@@ -25,7 +25,7 @@ public final class CheckpointMemory {
   /// Whether the partition may have checkpoints. If not, no turn looks for any.
   boolean inUse;
 
-  private boolean usesLoopFormat;
+  private boolean usesLoopAndHandlerFormat;
 
   private final Map<Long, String> origins = new HashMap<>();
   private final Map<String, CheckpointIndex> indexes = new HashMap<>();
@@ -51,12 +51,12 @@ public final class CheckpointMemory {
   }
 
   /// Whether the partition has [io.querator.storage.state.JobFormatMark#LOOPS].
-  public boolean usesLoopFormat() {
-    return usesLoopFormat;
+  public boolean usesLoopAndHandlerFormat() {
+    return usesLoopAndHandlerFormat;
   }
 
-  public void markLoopFormat() {
-    usesLoopFormat = true;
+  public void markLoopAndHandlerFormat() {
+    usesLoopAndHandlerFormat = true;
   }
 
   /// Returns when a turn is needed even if no command arrives, or [Long#MAX_VALUE].

@@ -166,7 +166,7 @@ final class TurnRecords {
     moves.chain().trackDepartures();
     cache.inUse = true;
     if (checkpoint.isLarge() || checkpoint.round().isLoop()) {
-      moves.useLoopFormat();
+      moves.useLoopAndHandlerFormat();
     }
     CheckpointRecord replaced = records.put(key, checkpoint);
     if (checkpoint.isLarge()) {

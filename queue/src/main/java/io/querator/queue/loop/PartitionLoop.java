@@ -185,8 +185,8 @@ public final class PartitionLoop {
   }
 
   /// Whether the partition has stored something that 0.4.0 cannot read. Thread-safe.
-  public boolean usesLoopFormat() {
-    return publisher.usesLoopFormat();
+  public boolean usesLoopAndHandlerFormat() {
+    return publisher.usesLoopAndHandlerFormat();
   }
 
   /// Whether the partition has had kept items, follow-ups or parts. Thread-safe.

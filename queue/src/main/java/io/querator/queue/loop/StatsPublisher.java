@@ -25,7 +25,7 @@ final class StatsPublisher {
   private volatile boolean usesBatches;
   private volatile boolean usesChains;
   private volatile boolean usesJobFormat;
-  private volatile boolean usesLoopFormat;
+  private volatile boolean usesLoopAndHandlerFormat;
   private volatile boolean sendsDead;
   private volatile PendingWork pending = PendingWork.NONE;
   private volatile long nextReturn = Long.MAX_VALUE;
@@ -58,8 +58,8 @@ final class StatsPublisher {
     return usesJobFormat;
   }
 
-  boolean usesLoopFormat() {
-    return usesLoopFormat;
+  boolean usesLoopAndHandlerFormat() {
+    return usesLoopAndHandlerFormat;
   }
 
   boolean usesBatches() {
@@ -101,8 +101,10 @@ final class StatsPublisher {
     if (!usesJobFormat && memory != null && memory.usesJobFormat()) {
       usesJobFormat = true;
     }
-    if (!usesLoopFormat && memory != null && memory.checkpoints.usesLoopFormat()) {
-      usesLoopFormat = true;
+    if (!usesLoopAndHandlerFormat
+        && memory != null
+        && memory.checkpoints.usesLoopAndHandlerFormat()) {
+      usesLoopAndHandlerFormat = true;
     }
     if (!usesChains && memory != null && memory.chains.isInUse()) {
       usesChains = true;

@@ -109,7 +109,7 @@ public final class MemoryLoader {
       if (mark.key().equals(TransferStart.KEY)) {
         start = TransferStart.decode(mark);
       } else if (mark.key().equals(JobFormatMark.LOOPS.key())) {
-        memory.checkpoints.markLoopFormat();
+        memory.checkpoints.markLoopAndHandlerFormat();
       } else {
         memory.markJobFormat();
         memory.checkpoints.load(store, opened);

@@ -162,10 +162,10 @@ public final class ItemMoves {
   }
 
   /// Like [#useJobFormat], and locks version 0.4.0 out too.
-  public void useLoopFormat() {
+  public void useLoopAndHandlerFormat() {
     useJobFormat();
-    if (!memory.checkpoints.usesLoopFormat()) {
-      memory.checkpoints.markLoopFormat();
+    if (!memory.checkpoints.usesLoopAndHandlerFormat()) {
+      memory.checkpoints.markLoopAndHandlerFormat();
       changes.putState(JobFormatMark.LOOPS);
     }
   }

@@ -75,7 +75,7 @@ public final class OlderNodes {
         Release.V0_4, queue -> anyOpen(queue, Partition::usesJobFormat), "the stored jobs");
     drainOlderThan(
         Release.V0_5,
-        queue -> anyOpen(queue, Partition::usesLoopFormat),
+        queue -> anyOpen(queue, Partition::usesLoopAndHandlerFormat),
         "loops, large checkpoints and failure handlers");
   }
 

@@ -52,7 +52,7 @@ final class CleanUp {
 
   private final Documents documents;
   private final PartitionLog records;
-  private final Surroundings surroundings;
+  private final StoreDependencies dependencies;
 
   /// Supplies the bounds of the committed data. Replaced when a new epoch starts.
   private volatile Supplier<Bounds> bounds;
@@ -82,13 +82,13 @@ final class CleanUp {
   /// @param bounds supplies the current bounds of the committed data
   CleanUp(
       Documents documents,
-      Surroundings surroundings,
+      StoreDependencies dependencies,
       long last,
       List<Removal> removals,
       Supplier<Bounds> bounds) {
     this.documents = documents;
     this.records = new PartitionLog(documents);
-    this.surroundings = surroundings;
+    this.dependencies = dependencies;
     this.last = last;
     this.bounds = bounds;
     removals.forEach(this::add);
@@ -233,13 +233,13 @@ final class CleanUp {
   }
 
   private boolean isTrimDue() {
-    return Math.min(cleaned(), last - 1) - trimmed >= surroundings.trimEvery();
+    return Math.min(cleaned(), last - 1) - trimmed >= dependencies.trimEvery();
   }
 
   private void startIfIdle() {
     if (!running && !closed) {
       running = true;
-      surroundings.background().execute(this::run);
+      dependencies.background().execute(this::run);
     }
   }
 
@@ -254,7 +254,7 @@ final class CleanUp {
           return;
         }
       }
-      surroundings.cleaning().acquireUninterruptibly();
+      dependencies.cleaning().acquireUninterruptibly();
       try {
         work(job);
         failing = false;
@@ -265,7 +265,7 @@ final class CleanUp {
       } catch (MongoException | IllegalStateException e) {
         failure = e;
       } finally {
-        surroundings.cleaning().release();
+        dependencies.cleaning().release();
       }
       if (failure != null) {
         failed(failure);
@@ -303,7 +303,7 @@ final class CleanUp {
       log.atWarn().setCause(e).log("cannot delete the documents of removed items; retrying");
     }
     failing = true;
-    surroundings.pause().accept(PAUSE_AFTER_FAILURE);
+    dependencies.pause().accept(PAUSE_AFTER_FAILURE);
   }
 
   private void done(int count, int positions) {
@@ -358,7 +358,7 @@ final class CleanUp {
 
   /// How much of a payload goes into one document.
   int partBytes() {
-    return surroundings.partBytes();
+    return dependencies.partBytes();
   }
 
   /// An item is about to be written whose payload does not fit into one document.
@@ -406,7 +406,7 @@ final class CleanUp {
     synchronized (this) {
       sweepWanted = false;
     }
-    sweptAt = surroundings.nanoTime().getAsLong();
+    sweptAt = dependencies.nanoTime().getAsLong();
   }
 
   private void trim() {
@@ -422,7 +422,7 @@ final class CleanUp {
     records.trim(from, to);
     synchronized (this) {
       trimmed = to;
-      sweepWanted |= surroundings.nanoTime().getAsLong() - sweptAt > SWEEP_INTERVAL.toNanos();
+      sweepWanted |= dependencies.nanoTime().getAsLong() - sweptAt > SWEEP_INTERVAL.toNanos();
     }
   }
 }

@@ -13,7 +13,7 @@ import io.querator.storage.CommitResult.Unavailable;
 import io.querator.storage.Epoch;
 import io.querator.storage.StorageException;
 import io.querator.storage.mongo.Bounds.End;
-import io.querator.storage.mongo.Surroundings.Patience;
+import io.querator.storage.mongo.StoreDependencies.Patience;
 import io.querator.storage.mongo.connection.History;
 import io.querator.storage.mongo.connection.MongoErrors;
 import java.util.ArrayList;

@@ -23,8 +23,8 @@ import org.jspecify.annotations.Nullable;
 /// Converts items to and from documents. Times are microseconds since 1970-01-01T00:00Z. Default
 /// values are omitted: the `due_at` of a ready item, an empty `source_id`, a `max_attempts` of 0.
 ///
-/// A document is limited to 16 MiB, so payload bytes beyond [Surroundings#partBytes] are stored in
-/// separate documents, which are inserted before the item's own.
+/// A document is limited to 16 MiB, so payload bytes beyond [StoreDependencies#partBytes] are
+/// stored in separate documents, which are inserted before the item's own.
 final class ItemDocuments {
   /// Computes [ItemHead#sizeBytes] on the server. No further part is larger than the first.
   private static final BsonDocument SIZE =

@@ -79,7 +79,7 @@ public final class MongoPartitionStore implements PartitionStore {
   private static final Duration CREATION_TIMEOUT = Duration.ofSeconds(30);
 
   private final MongoSettings settings;
-  private final Surroundings surroundings;
+  private final StoreDependencies dependencies;
   private final Connections connections;
   private final Collections collections;
   private final CleanupFailures cleanups = new CleanupFailures(InstantSource.system());
@@ -101,15 +101,18 @@ public final class MongoPartitionStore implements PartitionStore {
 
   /// Takes ownership of `connections`, and closes them with this store.
   MongoPartitionStore(
-      MongoSettings settings, Surroundings surroundings, Connections connections, Server server) {
+      MongoSettings settings,
+      StoreDependencies dependencies,
+      Connections connections,
+      Server server) {
     this.settings = settings;
-    this.surroundings = surroundings;
+    this.dependencies = dependencies;
     this.connections = connections;
-    Collections unguarded = connections.collections(server, surroundings.link());
+    Collections unguarded = connections.collections(server, dependencies.link());
     this.history = new History(settings.name(), connections);
     this.restores = new RestoreWatch(settings.name(), connections, unguarded, history, holdings);
     this.collections = unguarded.guardedBy(history);
-    this.takeOver = new TakeOver(collections, surroundings, holdings, restores);
+    this.takeOver = new TakeOver(collections, dependencies, holdings, restores);
     this.partitions = new Partitions(collections, takeOver);
   }
 
@@ -132,7 +135,7 @@ public final class MongoPartitionStore implements PartitionStore {
                 .addKeyValue("settings", settings)
                 .addKeyValue("server", server)
                 .log("storage opened");
-            return new MongoPartitionStore(settings, Surroundings.real(), connections, server);
+            return new MongoPartitionStore(settings, StoreDependencies.real(), connections, server);
           });
     } catch (RuntimeException e) {
       connections.close();
@@ -208,7 +211,7 @@ public final class MongoPartitionStore implements PartitionStore {
   /// Runs an operation that may create a collection, and retries it after timeouts. Creation can be
   /// slow, and the server continues with it after the client has timed out.
   private void patiently(Runnable work) {
-    Surroundings.Patience patience = surroundings.patience(CREATION_TIMEOUT);
+    StoreDependencies.Patience patience = dependencies.patience(CREATION_TIMEOUT);
     while (true) {
       try {
         work.run();
@@ -384,7 +387,7 @@ public final class MongoPartitionStore implements PartitionStore {
   public List<CommitResult> commit(List<Batch> batches) {
     List<CommitResult> results = new ArrayList<>(batches.size());
     for (Batch batch : batches) {
-      Surroundings.Patience patience = surroundings.patience(settings.commitTimeout());
+      StoreDependencies.Patience patience = dependencies.patience(settings.commitTimeout());
       results.add(
           new Commit(
                   takeOver,
@@ -546,7 +549,7 @@ public final class MongoPartitionStore implements PartitionStore {
     if (holding == null) {
       MongoCounting counting =
           counting(documents, stored(opened.key()).bounds(), range, kind, base);
-      surroundings.background().execute(counting.task());
+      dependencies.background().execute(counting.task());
       return counting;
     }
     List<Counting> begun = new ArrayList<>();
@@ -597,7 +600,7 @@ public final class MongoPartitionStore implements PartitionStore {
   }
 
   /// What the last record of a partition's log says about this store's ownership.
-  private enum Standing {
+  private enum Ownership {
     HELD,
     SUPERSEDED,
     /// The log lacks turns that this store committed.
@@ -611,28 +614,28 @@ public final class MongoPartitionStore implements PartitionStore {
         "read epochs",
         () -> {
           List<PartitionKey> keys = List.copyOf(mine.keySet());
-          List<Standing> standings =
-              Parallel.map(keys, requests, key -> standing(key, requireNonNull(mine.get(key))));
-          Set<PartitionKey> shortened = having(Standing.WENT_BACK, keys, standings);
+          List<Ownership> standings =
+              Parallel.map(keys, requests, key -> ownership(key, requireNonNull(mine.get(key))));
+          Set<PartitionKey> shortened = having(Ownership.WENT_BACK, keys, standings);
           if (!shortened.isEmpty()) {
             restores.require(shortened);
             history.changed("the log of a partition lacks committed turns");
           }
-          return having(Standing.SUPERSEDED, keys, standings);
+          return having(Ownership.SUPERSEDED, keys, standings);
         });
   }
 
   private static Set<PartitionKey> having(
-      Standing standing, List<PartitionKey> keys, List<Standing> standings) {
+      Ownership ownership, List<PartitionKey> keys, List<Ownership> standings) {
     return IntStream.range(0, keys.size())
-        .filter(i -> standings.get(i) == standing)
+        .filter(i -> standings.get(i) == ownership)
         .mapToObj(keys::get)
         .collect(Collectors.toSet());
   }
 
-  private Standing standing(PartitionKey key, Epoch epoch) {
+  private Ownership ownership(PartitionKey key, Epoch epoch) {
     if (restores.isMissing(key) && partitions.isRegistered(key)) {
-      return Standing.HELD; // No other node can open it either.
+      return Ownership.HELD; // No other node can open it either.
     }
     OpenEpoch holding = holdings.get(key);
     long written = holding == null ? -1 : holding.last();
@@ -641,13 +644,13 @@ public final class MongoPartitionStore implements PartitionStore {
       last =
           new PartitionLog(holding == null ? collections.items(key) : holding.documents()).last();
     } catch (History.ChangedException e) {
-      return Standing.HELD; // The holder reopens the partition, and finds out then.
+      return Ownership.HELD; // The holder reopens the partition, and finds out then.
     }
     if (holding != null
         && (last == null || (last.epoch() <= holding.epoch() && last.number() < written))) {
-      return Standing.WENT_BACK;
+      return Ownership.WENT_BACK;
     }
-    return last != null && last.epoch() == epoch.value() ? Standing.HELD : Standing.SUPERSEDED;
+    return last != null && last.epoch() == epoch.value() ? Ownership.HELD : Ownership.SUPERSEDED;
   }
 
   @Override

@@ -52,17 +52,17 @@ final class TakeOver {
 
   private final RandomGenerator random = new SecureRandom();
   private final Collections collections;
-  private final Surroundings surroundings;
+  private final StoreDependencies dependencies;
   private final OpenEpochs holdings;
   private final RestoreWatch restores;
 
   TakeOver(
       Collections collections,
-      Surroundings surroundings,
+      StoreDependencies dependencies,
       OpenEpochs holdings,
       RestoreWatch restores) {
     this.collections = collections;
-    this.surroundings = surroundings;
+    this.dependencies = dependencies;
     this.holdings = holdings;
     this.restores = restores;
   }
@@ -232,22 +232,22 @@ final class TakeOver {
             opening,
             Base.of(opening),
             documents,
-            self -> new CleanUp(documents, surroundings, opening.number(), rest, self::bounds));
+            self -> new CleanUp(documents, dependencies, opening.number(), rest, self::bounds));
     holdings.open(holding);
-    surroundings.background().execute(() -> shrink(records, head.open().number()));
+    dependencies.background().execute(() -> shrink(records, head.open().number()));
     return holding;
   }
 
   /// Only saves space, so the opening does not wait for it: after a failover, each write can take
   /// seconds.
   private void shrink(PartitionLog records, long opening) {
-    surroundings.cleaning().acquireUninterruptibly();
+    dependencies.cleaning().acquireUninterruptibly();
     try {
       records.shrink(opening);
     } catch (MongoException | IllegalStateException e) {
       log.atDebug().setCause(e).log("cannot compact the log record of an old epoch");
     } finally {
-      surroundings.cleaning().release();
+      dependencies.cleaning().release();
     }
   }
 

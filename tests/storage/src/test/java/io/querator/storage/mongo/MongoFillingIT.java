@@ -232,9 +232,9 @@ final class MongoFillingIT {
   @Test
   void piecesOfWhatIsBeingFilledInAreNotSwept() {
     List<Runnable> background = new ArrayList<>();
-    Surroundings real = Surroundings.real();
-    Surroundings stepped =
-        new Surroundings(
+    StoreDependencies real = StoreDependencies.real();
+    StoreDependencies stepped =
+        new StoreDependencies(
             background::add,
             new Semaphore(1),
             real.nanoTime(),

@@ -72,11 +72,11 @@ final class MongoHistoryIT {
 
   private static MongoPartitionStore store(
       MongoSettings settings, Executor background, UnaryOperator<Server> seenAs) {
-    Surroundings real = Surroundings.real();
+    StoreDependencies real = StoreDependencies.real();
     Connections connections = new Connections(settings, null);
     return new MongoPartitionStore(
         settings,
-        new Surroundings(
+        new StoreDependencies(
             background,
             new Semaphore(1),
             real.nanoTime(),
@@ -287,7 +287,7 @@ final class MongoHistoryIT {
   void servesOtherPartitionsWhileACollectionIsDropped() {
     MongoSettings settings = TestMongo.settings();
     try (MongoPartitionStore store =
-            store(settings, Surroundings.real().background(), MongoHistoryIT::asVersion6);
+            store(settings, StoreDependencies.real().background(), MongoHistoryIT::asVersion6);
         MongoPartitionStore next = MongoPartitionStore.open(settings, null)) {
       Opened dropped = withOneItem(store, KEY);
       Opened other = withOneItem(store, IDLE);

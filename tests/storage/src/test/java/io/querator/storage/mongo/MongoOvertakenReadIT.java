@@ -43,9 +43,9 @@ final class MongoOvertakenReadIT {
   @BeforeEach
   void open() {
     MongoSettings settings = TestMongo.settings();
-    Surroundings real = Surroundings.real();
-    Surroundings stepped =
-        new Surroundings(
+    StoreDependencies real = StoreDependencies.real();
+    StoreDependencies stepped =
+        new StoreDependencies(
             background::add,
             real.cleaning(),
             real.nanoTime(),

@@ -47,9 +47,9 @@ final class MongoUnsentTurnIT {
 
   @BeforeEach
   void open() {
-    Surroundings real = Surroundings.real();
-    Surroundings interrupted =
-        new Surroundings(
+    StoreDependencies real = StoreDependencies.real();
+    StoreDependencies interrupted =
+        new StoreDependencies(
             real.background(),
             real.cleaning(),
             () -> System.nanoTime() + nanosSkipped.get(),
@@ -81,7 +81,7 @@ final class MongoUnsentTurnIT {
   /// Stores what the first command of a turn that begins with item 1 would have stored.
   private void deliverFirstCommand() {
     List<BsonDocument> documents = new ArrayList<>();
-    ItemDocuments.encode(item(opened, 1), Surroundings.real().partBytes(), documents);
+    ItemDocuments.encode(item(opened, 1), StoreDependencies.real().partBytes(), documents);
     TestMongo.raw(settings, opened.key()).insert(documents);
   }
 

@@ -58,7 +58,7 @@ final class Race implements AutoCloseable {
     this.connections = new Connections(patient, null);
     this.server = connections.server();
     this.raw = connections.collections(server, collection -> collection);
-    this.setUp = new MongoPartitionStore(patient, Surroundings.real(), connections, server);
+    this.setUp = new MongoPartitionStore(patient, StoreDependencies.real(), connections, server);
   }
 
   /// One round: the same again for the same seed.
@@ -204,8 +204,8 @@ final class Race implements AutoCloseable {
         link.beReliable();
       }
       Consumer<Duration> pause = _ -> schedule.step();
-      Surroundings surroundings =
-          new Surroundings(
+      StoreDependencies dependencies =
+          new StoreDependencies(
               work -> schedule.start(process, work),
               new Semaphore(Integer.MAX_VALUE),
               schedule::nanoTime,
@@ -214,7 +214,7 @@ final class Race implements AutoCloseable {
               1 + random.nextInt(3),
               Racer.PART_BYTES);
       MongoPartitionStore store =
-          new MongoPartitionStore(settings, surroundings, connections, server);
+          new MongoPartitionStore(settings, dependencies, connections, server);
       return new Racer(name, store, key(), schedule, link, random, ledger, decisions);
     }
 

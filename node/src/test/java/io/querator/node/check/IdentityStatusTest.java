@@ -11,21 +11,21 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-final class StandingTest {
-  private static final Standing STARTING = new Standing.Unproven();
-  private static final Standing SERVING = new Standing.Confirmed(0);
+final class IdentityStatusTest {
+  private static final IdentityStatus STARTING = new IdentityStatus.Unproven();
+  private static final IdentityStatus SERVING = new IdentityStatus.Confirmed(0);
 
   /// @param answers those of the seed nodes a, b and c, and then of other members. A number after a
   ///   colon says for how long the node has been confirmed
   private static Comparison of(String answers) {
-    Map<NodeId, Testimony> testimonies = new HashMap<>();
+    Map<NodeId, MarkerReport> reports = new HashMap<>();
     for (String answer : answers.split(" ", -1)) {
       String[] parts = (answer + ":0").split(":", -1);
-      testimonies.put(
-          new NodeId(Character.toString('a' + testimonies.size())),
-          new Testimony(Testimony.Kind.valueOf(parts[0]), Long.parseLong(parts[1])));
+      reports.put(
+          new NodeId(Character.toString('a' + reports.size())),
+          new MarkerReport(MarkerReport.Kind.valueOf(parts[0]), Long.parseLong(parts[1])));
     }
-    return new Comparison(Set.of(new NodeId("a"), new NodeId("b"), new NodeId("c")), testimonies);
+    return new Comparison(Set.of(new NodeId("a"), new NodeId("b"), new NodeId("c")), reports);
   }
 
   @ParameterizedTest
@@ -51,8 +51,8 @@ final class StandingTest {
   @Test
   void servesWithoutProofOnlyIfItHasServedBefore() {
     Comparison silence = of("SAME UNKNOWN UNKNOWN");
-    long later = Standing.PROOF_WAIT.toNanos();
-    Standing waiting = SERVING.interrupted().after(silence, 0);
+    long later = IdentityStatus.PROOF_WAIT.toNanos();
+    IdentityStatus waiting = SERVING.interrupted().after(silence, 0);
 
     assertThat(waiting.after(silence, later - 1).isUsable()).isFalse();
     assertThat(waiting.after(silence, later).isUsable()).isTrue();
@@ -80,8 +80,8 @@ final class StandingTest {
     "SAME SAME LAST_MARKER_FOUND"
   })
   void staysOverruledWhileTheRightDatabaseRestartsOrIsDown(String answers) {
-    long later = 2 * Standing.OVERRULING_KEPT.toNanos();
-    Standing wrong = STARTING.after(of("SAME SAME DIFFERENT:5"), 0).after(of(answers), later);
+    long later = 2 * IdentityStatus.OVERRULING_KEPT.toNanos();
+    IdentityStatus wrong = STARTING.after(of("SAME SAME DIFFERENT:5"), 0).after(of(answers), later);
 
     assertThat(wrong.isOverruledByAConfirmedNode()).isTrue();
     assertThat(wrong.after(of("SAME SAME UNKNOWN"), later + 1).isUsable()).isFalse();
@@ -91,7 +91,7 @@ final class StandingTest {
 
   @Test
   void endsAMismatchOnlyWithProof() {
-    Standing wrong = STARTING.after(of("SAME DIFFERENT:5 DIFFERENT:5"), 0);
+    IdentityStatus wrong = STARTING.after(of("SAME DIFFERENT:5 DIFFERENT:5"), 0);
 
     assertThat(wrong.interrupted().after(of("SAME DOWN DOWN"), 1).isUsable()).isFalse();
     assertThat(wrong.interrupted().after(of("SAME SAME:4 UNKNOWN"), 1).isUsable()).isTrue();
@@ -99,11 +99,11 @@ final class StandingTest {
 
   @Test
   void doesNotOutvoteAServingNodeThatIsSlow() {
-    Standing wrong = STARTING.after(of("SAME SAME DIFFERENT:5"), 0);
+    IdentityStatus wrong = STARTING.after(of("SAME SAME DIFFERENT:5"), 0);
     Comparison slow = of("SAME SAME UNKNOWN");
 
     assertThat(wrong.after(slow, 1).isUsable()).isFalse();
-    assertThat(wrong.after(slow, Standing.OVERRULING_KEPT.toNanos()).isUsable()).isTrue();
+    assertThat(wrong.after(slow, IdentityStatus.OVERRULING_KEPT.toNanos()).isUsable()).isTrue();
     assertThat(wrong.after(of("SAME SAME DOWN"), 1).isUsable()).isTrue();
   }
 }

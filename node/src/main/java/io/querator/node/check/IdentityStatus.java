@@ -1,12 +1,12 @@
 package io.querator.node.check;
 
-import io.querator.node.check.Testimony.Kind;
+import io.querator.node.check.MarkerReport.Kind;
 import java.time.Duration;
 import java.util.Collections;
 
 /// What a node has established about the database of one storage. Times are values of
 /// [System#nanoTime].
-sealed interface Standing {
+sealed interface IdentityStatus {
   /// How long a node that has served waits for proof after its database server has changed.
   Duration PROOF_WAIT = Duration.ofSeconds(3);
 
@@ -15,20 +15,20 @@ sealed interface Standing {
   Duration OVERRULING_KEPT = Duration.ofSeconds(30);
 
   /// The database has not been confirmed since the node started.
-  record Unproven() implements Standing {}
+  record Unproven() implements IdentityStatus {}
 
   /// The node has served, but its server has changed or has lost writes.
-  record Changed() implements Standing {}
+  record Changed() implements IdentityStatus {}
 
   /// As [Changed], and the other nodes have not been able to answer since `since`.
-  record Waiting(long since) implements Standing {}
+  record Waiting(long since) implements IdentityStatus {}
 
   /// The node serves without proof, because only a demonstrated mismatch may stop it.
-  record Presumed() implements Standing {}
+  record Presumed() implements IdentityStatus {}
 
-  record Confirmed(long since) implements Standing {}
+  record Confirmed(long since) implements IdentityStatus {}
 
-  record Mismatch(Comparison evidence, long at) implements Standing {}
+  record Mismatch(Comparison evidence, long at) implements IdentityStatus {}
 
   default boolean isUsable() {
     return this instanceof Confirmed || this instanceof Presumed;
@@ -39,19 +39,19 @@ sealed interface Standing {
         && mismatch.evidence().longestConfirmed(Kind.DIFFERENT) > 0;
   }
 
-  /// See [Testimony#confirmedMillis].
+  /// See [MarkerReport#confirmedMillis].
   default long confirmedMillis(long now) {
     return this instanceof Confirmed(var since)
         ? Math.max(1, Duration.ofNanos(now - since).toMillis())
         : 0;
   }
 
-  /// Returns the standing after the database server has changed or has lost writes.
-  default Standing interrupted() {
+  /// Returns the status after the database server has changed or has lost writes.
+  default IdentityStatus interrupted() {
     return this instanceof Unproven || this instanceof Mismatch ? this : new Changed();
   }
 
-  default Standing after(Comparison comparison, long now) {
+  default IdentityStatus after(Comparison comparison, long now) {
     if (this instanceof Mismatch mismatch && comparison.upholds(mismatch.evidence())) {
       return new Mismatch(mismatch.evidence(), now);
     }
@@ -73,7 +73,7 @@ sealed interface Standing {
         && !Collections.disjoint(evidence.nodes(Kind.DIFFERENT), comparison.nodes(Kind.UNKNOWN));
   }
 
-  private Standing undecided(Comparison comparison, long now) {
+  private IdentityStatus undecided(Comparison comparison, long now) {
     return switch (this) {
       case Changed() ->
           comparison.nodes(Kind.UNKNOWN).isEmpty() ? new Presumed() : new Waiting(now);

@@ -4,14 +4,14 @@ import java.util.List;
 import java.util.regex.Pattern;
 
 /// Detects hard-to-see mistakes in YAML, such as tabs or characters pasted from a web page.
-final class Slips {
+final class YamlHints {
   private static final String TYPOGRAPHIC_QUOTES = "“”„‟‘’‚‛«»";
 
   private static final Pattern NEEDS_QUOTES = Pattern.compile("[:\\[,-]\\s*+(@|\\*(?!\\w))");
 
   private static final Pattern UNQUOTED_TEMPLATE = Pattern.compile("^[^'\"]*(\\{\\{|\\{%|<%)");
 
-  private Slips() {}
+  private YamlHints() {}
 
   /// Returns a hint to append to a YAML error message, or an empty string.
   ///
@@ -19,9 +19,9 @@ final class Slips {
   /// @param number the line number of the first of `lines`
   static String advice(List<String> lines, int number) {
     for (int i = lines.size() - 1; i >= 0; i--) {
-      String slip = in(lines.get(i));
-      if (!slip.isEmpty()) {
-        return "; line " + (number + i) + " " + slip;
+      String mistake = in(lines.get(i));
+      if (!mistake.isEmpty()) {
+        return "; line " + (number + i) + " " + mistake;
       }
     }
     return "";

@@ -10,12 +10,12 @@ import java.util.List;
 /// Releases the records that are attached to a job, in the commit in which its last row leaves the
 /// partition. That row is either its kept record, or an item that ends without one. Owned by the
 /// partition loop; lives for one turn.
-record Attachments(ItemMoves moves) {
+record JobRecordCleanup(ItemMoves moves) {
   /// The last row of a job, as it was stored.
   record LastRow(String origin, ItemHead head, ItemExtra extra) {}
 
-  /// Whether a job of this partition may have attachments. If not, kept rows are deleted unread.
-  static boolean mayExist(PartitionMemory memory) {
+  /// Whether a job of this partition may have such records. If not, kept rows are deleted unread.
+  static boolean isNeeded(PartitionMemory memory) {
     return memory.usesJobFormat() || memory.chains.tenants.hasKeys();
   }
 

@@ -4,7 +4,7 @@ package io.querator.node.check;
 ///
 /// @param confirmedMillis for how long that node has used its database without a break since it was
 ///   confirmed, or 0 if it is not confirmed
-record Testimony(Kind kind, long confirmedMillis) {
+record MarkerReport(Kind kind, long confirmedMillis) {
   enum Kind {
     /// The node has read the marker.
     SAME,
@@ -22,7 +22,7 @@ record Testimony(Kind kind, long confirmedMillis) {
     DOWN
   }
 
-  Testimony(Kind kind) {
+  MarkerReport(Kind kind) {
     this(kind, 0);
   }
 }

@@ -20,7 +20,7 @@ import org.bson.BsonDocument;
 /// @param link wraps each collection, so that tests can intercept requests
 /// @param trimEvery how many obsolete log records accumulate before they are deleted
 /// @param partBytes the maximum payload bytes per document
-record Surroundings(
+record StoreDependencies(
     Executor background,
     Semaphore cleaning,
     LongSupplier nanoTime,
@@ -35,8 +35,8 @@ record Surroundings(
   private static final int PART_BYTES = 8 << 20;
 
   /// The production setup: virtual threads, the system clock and unwrapped collections.
-  static Surroundings real() {
-    return new Surroundings(
+  static StoreDependencies real() {
+    return new StoreDependencies(
         Executors.newThreadPerTaskExecutor(Thread.ofVirtual().name("mongo-clean-up-", 0).factory()),
         new Semaphore(CLEANING_AT_ONCE, true),
         System::nanoTime,
@@ -51,17 +51,17 @@ record Surroundings(
   }
 
   /// A deadline for retries.
-  record Patience(Surroundings surroundings, long deadlineNanos) {
+  record Patience(StoreDependencies dependencies, long deadlineNanos) {
     private static final Duration PAUSE = Duration.ofMillis(20);
 
     boolean lasts() {
-      return surroundings.nanoTime.getAsLong() - deadlineNanos < 0
+      return dependencies.nanoTime.getAsLong() - deadlineNanos < 0
           && !Thread.currentThread().isInterrupted();
     }
 
     /// Waits a moment before the next attempt.
     void pause() {
-      surroundings.pause.accept(PAUSE);
+      dependencies.pause.accept(PAUSE);
     }
   }
 }
