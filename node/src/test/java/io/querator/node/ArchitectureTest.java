@@ -30,7 +30,7 @@ import io.querator.access.Rights;
 import io.querator.api.Caller;
 import io.querator.cli.queue.QueueList;
 import io.querator.queue.InspectCommand;
-import io.querator.queue.turn.ItemMoves;
+import io.querator.queue.turn.TurnContext;
 import io.querator.service.routing.PartitionSlot;
 import io.querator.storage.item.ItemChain;
 import io.querator.storage.item.ItemHead;
@@ -199,8 +199,8 @@ final class ArchitectureTest {
           .accessTargetWhere(member(ItemChain.class, "waitAt"));
 
   @ArchTest
-  static final ArchRule ITEM_MOVES_HAS_NO_PUBLIC_FIELDS =
-      fields().that().areDeclaredIn(ItemMoves.class).should().notBePublic();
+  static final ArchRule THE_TURN_CONTEXT_HAS_NO_PUBLIC_FIELDS =
+      fields().that().areDeclaredIn(TurnContext.class).should().notBePublic();
 
   @ArchTest
   static final ArchRule CLIENT_KNOWS_NOBODY =

@@ -5,8 +5,8 @@ import static java.util.Objects.requireNonNull;
 import io.querator.queue.ItemId;
 import io.querator.queue.JobCommand;
 import io.querator.queue.memory.PartitionMemory;
-import io.querator.queue.turn.ItemMoves;
 import io.querator.queue.turn.RemovalCommands;
+import io.querator.queue.turn.TurnContext;
 import io.querator.storage.PartitionStore;
 import io.querator.storage.item.ItemChain;
 import io.querator.storage.item.ItemExtra;
@@ -45,7 +45,7 @@ public final class CancelTurn {
   private static final int READ_AHEAD_MAX = 256;
 
   private final PartitionStore store;
-  private final ItemMoves moves;
+  private final TurnContext turn;
   private final PartitionMemory memory;
   private final CancelMemory cancels;
   private final CancelTargets targets;
@@ -53,11 +53,11 @@ public final class CancelTurn {
   private Map<Long, ItemExtra> readAhead = Map.of();
   private int skipped;
 
-  public CancelTurn(PartitionStore store, ItemMoves moves, CancelTargets targets) {
+  public CancelTurn(PartitionStore store, TurnContext turn, CancelTargets targets) {
     this.store = store;
-    this.moves = moves;
+    this.turn = turn;
     this.targets = targets;
-    memory = moves.memory();
+    memory = turn.memory();
     cancels = memory.cancels;
   }
 
@@ -67,7 +67,7 @@ public final class CancelTurn {
   }
 
   public CancelledParts parts() {
-    return new CancelledParts(store, moves, targets);
+    return new CancelledParts(store, turn, targets);
   }
 
   /// Executes a cancel. Repeating it sends the cancellation to the parts again, because the new
@@ -85,8 +85,7 @@ public final class CancelTurn {
     Map<ItemId, CancelResult.State> states = new HashMap<>();
     Set<String> partQueues = new TreeSet<>();
     List<Long> leased = new ArrayList<>();
-    moves
-        .chain()
+    turn.chain()
         .withExtras(
             rows,
             (row, extra) -> {
@@ -119,9 +118,9 @@ public final class CancelTurn {
     if (!row.isItem() && !row.isKept()) {
       return CancelResult.State.MOVED;
     }
-    return switch (JobRules.cancel(moves.phases().of(row, extra.chain()), command.partsOfDead())) {
+    return switch (JobRules.cancel(turn.phases().of(row, extra.chain()), command.partsOfDead())) {
       case END -> {
-        if (!moves.rows().waits(row) || moves.defers(row)) {
+        if (!turn.rows().waits(row) || turn.defers(row)) {
           yield CancelResult.State.MOVED;
         }
         endWaiting(row, command.reason());
@@ -135,8 +134,8 @@ public final class CancelTurn {
   }
 
   private void endWaiting(ItemHead head, String reason) {
-    new RemovalCommands(moves, Map.of()).takeUnleased(head);
-    moves.cancel(head, reason);
+    new RemovalCommands(turn, Map.of()).takeUnleased(head);
+    turn.cancel(head, reason);
   }
 
   /// Ends a part that is waiting or delayed.
@@ -150,8 +149,8 @@ public final class CancelTurn {
     List<Long> positions = leased.stream().filter(at -> !cancels.leases.isCancelled(at)).toList();
     if (!positions.isEmpty()) {
       CancelMark mark = new CancelMark(memory.nextLease(), reason, positions);
-      moves.useJobFormat();
-      moves.changes().putState(mark.encode());
+      turn.useJobFormat();
+      turn.changes().putState(mark.encode());
       cancels.leases.add(mark, memory.leases::holds);
       positions.forEach(memory.chains.watches::changed);
     }
@@ -159,7 +158,7 @@ public final class CancelTurn {
 
   void addTombstone(Cancellation cancellation, boolean unsentOnly) {
     Tombstone tombstone = new Tombstone(memory.nextLease(), cancellation, unsentOnly);
-    moves.changes().putState(tombstone.encode());
+    turn.changes().putState(tombstone.encode());
     cancels.tombstones.add(tombstone);
   }
 
@@ -191,8 +190,8 @@ public final class CancelTurn {
   ///
   /// @return false if that must be left to the next turn
   public boolean skip(StoredItem item) {
-    if (moves.changes().writes(item.position())
-        || moves.changes().isFull()
+    if (turn.changes().writes(item.position())
+        || turn.changes().isFull()
         || skipped++ >= PartSweep.PAGE_ROWS) {
       return false;
     }
@@ -211,7 +210,7 @@ public final class CancelTurn {
     Tombstone tombstone = cancels.tombstones.ofItem(extra);
     if (tombstone != null) {
       cascade().add(extra, tombstone.cancellation());
-      moves.cancel(head, tombstone.cancellation().reason());
+      turn.cancel(head, tombstone.cancellation().reason());
     }
     return tombstone != null;
   }
@@ -227,11 +226,11 @@ public final class CancelTurn {
       return false;
     }
     if (!memory.lanes.withdraw(outgoing)) {
-      cancels.tombstones.unsent.addLater(tombstone.number(), moves.now());
+      cancels.tombstones.unsent.addLater(tombstone.number(), turn.now());
       return false;
     }
-    moves.totals().cancelled++;
-    moves.chain().cancelUnsent(outgoing, extra.chain(), error(tombstone.cancellation().reason()));
+    turn.totals().cancelled++;
+    turn.chain().cancelUnsent(outgoing, extra.chain(), error(tombstone.cancellation().reason()));
     return true;
   }
 
@@ -244,10 +243,10 @@ public final class CancelTurn {
   /// Writes and deletes the records that follow from the turn. Must be called after the assignment.
   public void finish() {
     if (cascade != null) {
-      cascade.write(moves);
+      cascade.write(turn);
     }
-    cancels.leases.deleteEnded(moves.changes());
-    cancels.tombstones.deleteSwept(moves.changes());
+    cancels.leases.deleteEnded(turn.changes());
+    cancels.tombstones.deleteSwept(turn.changes());
   }
 
   Cascade cascade() {
@@ -258,19 +257,18 @@ public final class CancelTurn {
   }
 
   private ItemExtra extra(StoredItem item) {
-    StoredItem known = item.hasContent() ? item : moves.changes().inserted(item.position());
+    StoredItem known = item.hasContent() ? item : turn.changes().inserted(item.position());
     if (known != null) {
       return known.extra();
     }
-    Move move = moves.changes().movedTo(item.position());
+    Move move = turn.changes().movedTo(item.position());
     long position = move == null ? item.position() : move.from();
     if (!readAhead.containsKey(position)) {
       int rows =
           readAhead.containsKey(position - 1)
               ? Math.min(READ_AHEAD_MAX, 4 * readAhead.size())
               : READ_AHEAD_MIN;
-      readAhead =
-          moves.chain().extras(LongStream.range(position, position + rows).boxed().toList());
+      readAhead = turn.chain().extras(LongStream.range(position, position + rows).boxed().toList());
     }
     return requireNonNull(readAhead.get(position));
   }

@@ -2,7 +2,7 @@ package io.querator.queue.cancel;
 
 import io.querator.queue.QueueSettings;
 import io.querator.queue.loop.KeySweep;
-import io.querator.queue.turn.ItemMoves;
+import io.querator.queue.turn.TurnContext;
 import io.querator.storage.Micros;
 import io.querator.storage.state.KeyEntry;
 import io.querator.storage.state.KeyHash;
@@ -40,25 +40,25 @@ final class CancelledJobs {
   }
 
   /// Returns those of `origins` that have a key. May block.
-  List<String> among(Collection<String> origins, ItemMoves moves) {
+  List<String> among(Collection<String> origins, TurnContext turn) {
     if (origins.isEmpty() || !mayExist()) {
       return List.of();
     }
     Map<KeyHash, String> byHash = new LinkedHashMap<>();
     origins.forEach(origin -> byHash.put(CancelledJobRecord.hash(origin), origin));
-    Set<KeyHash> stored = moves.rows().keysFrom(KeyEntry.KEPT, byHash.keySet()).keySet();
-    byHash.keySet().removeIf(hash -> !stored.contains(hash) && moves.changes().added(hash) == null);
+    Set<KeyHash> stored = turn.rows().keysFrom(KeyEntry.KEPT, byHash.keySet()).keySet();
+    byHash.keySet().removeIf(hash -> !stored.contains(hash) && turn.changes().added(hash) == null);
     return List.copyOf(byHash.values());
   }
 
   /// Adds keys that last at least an hour longer than a dead letter of this queue can.
-  void add(List<String> origins, ItemMoves moves, CancelTargets targets) {
-    long now = moves.now() + moves.memory().clockOffset;
+  void add(List<String> origins, TurnContext turn, CancelTargets targets) {
+    long now = turn.now() + turn.memory().clockOffset;
     long until =
-        ((now + deadLetterMicros(moves.settings(), targets)) / PERIOD_MICROS + 2) * PERIOD_MICROS;
+        ((now + deadLetterMicros(turn.settings(), targets)) / PERIOD_MICROS + 2) * PERIOD_MICROS;
     origins.forEach(
-        origin -> moves.changes().addKey(new CancelledJobRecord(origin, until).encode()));
-    sweep.watch(until - moves.memory().clockOffset);
+        origin -> turn.changes().addKey(new CancelledJobRecord(origin, until).encode()));
+    sweep.watch(until - turn.memory().clockOffset);
   }
 
   private static long deadLetterMicros(QueueSettings queue, CancelTargets targets) {
@@ -74,16 +74,16 @@ final class CancelledJobs {
   }
 
   /// Deletes one page of expired keys if that is due. Blocks in that case.
-  void step(ItemMoves moves) {
-    sweep.step(moves, page -> deleteExpired(page, moves));
+  void step(TurnContext turn) {
+    sweep.step(turn, page -> deleteExpired(page, turn));
   }
 
-  private int deleteExpired(List<KeyEntry> page, ItemMoves moves) {
+  private int deleteExpired(List<KeyEntry> page, TurnContext turn) {
     int expired = 0;
     for (KeyEntry row : page.stream().filter(CancelledJobRecord::is).toList()) {
-      long expiry = moves.memory().deletableAt(CancelledJobRecord.expiryOf(row));
-      if (expiry <= moves.now()) {
-        moves.changes().removeKey(row.hash());
+      long expiry = turn.memory().deletableAt(CancelledJobRecord.expiryOf(row));
+      if (expiry <= turn.now()) {
+        turn.changes().removeKey(row.hash());
         expired++;
       } else {
         sweep.watch(expiry);

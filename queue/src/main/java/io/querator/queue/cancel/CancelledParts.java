@@ -5,7 +5,7 @@ import io.querator.queue.memory.PartitionMemory;
 import io.querator.queue.transfer.Transfer;
 import io.querator.queue.transfer.TransferEvent;
 import io.querator.queue.transfer.TransferLane;
-import io.querator.queue.turn.ItemMoves;
+import io.querator.queue.turn.TurnContext;
 import io.querator.storage.PartitionStore;
 import io.querator.storage.item.ItemChain;
 import io.querator.storage.item.ItemExtra;
@@ -26,7 +26,7 @@ import java.util.function.BiConsumer;
 
 /// Finds the parts of cancelled jobs in a partition, whether they are leased, waiting, unsent or
 /// just arriving. Owned by the partition loop; lives for one turn. All methods may block.
-public record CancelledParts(PartitionStore store, ItemMoves moves, CancelTargets targets) {
+public record CancelledParts(PartitionStore store, TurnContext turn, CancelTargets targets) {
   /// A [CancelledJobRecord] has no room for the caller's reason.
   private static final String LATE_REASON = "its workflow was cancelled";
 
@@ -38,27 +38,27 @@ public record CancelledParts(PartitionStore store, ItemMoves moves, CancelTarget
   }
 
   private CancelMemory cancels() {
-    return moves.memory().cancels;
+    return turn.memory().cancels;
   }
 
   /// Executes a [JobCommand.CancelParts].
   public Optional<List<String>> accept(JobCommand.CancelParts command) {
-    PartitionMemory memory = moves.memory();
+    PartitionMemory memory = turn.memory();
     if (!command.nestedQueues().isEmpty()) {
-      moves.cancels().addNestedQueues(command.nestedQueues());
+      turn.cancels().addNestedQueues(command.nestedQueues());
     }
     boolean hasParts = memory.chains.isInUse();
     boolean added = false;
     boolean full = false;
     for (Cancellation cancellation : command.cancellations()) {
-      moves.proveOwnership();
+      turn.proveOwnership();
       List<String> jobs = hasParts || !command.onlyWithParts() ? unknown(cancellation) : List.of();
       full |= !jobs.isEmpty() && cancels().tombstones.isFull();
       if (!jobs.isEmpty() && !full) {
-        moves.useJobFormat();
-        cancels().jobs.add(jobs, moves, targets);
+        turn.useJobFormat();
+        cancels().jobs.add(jobs, turn, targets);
         if (hasParts) {
-          moves.cancels().addTombstone(cancellation.of(jobs), false);
+          turn.cancels().addTombstone(cancellation.of(jobs), false);
           added = true;
         }
       }
@@ -70,7 +70,7 @@ public record CancelledParts(PartitionStore store, ItemMoves moves, CancelTarget
   }
 
   private List<String> unknown(Cancellation cancellation) {
-    Set<String> known = Set.copyOf(cancels().jobs.among(cancellation.ids(), moves));
+    Set<String> known = Set.copyOf(cancels().jobs.among(cancellation.ids(), turn));
     return cancellation.ids().stream().filter(job -> !known.contains(job)).toList();
   }
 
@@ -81,27 +81,26 @@ public record CancelledParts(PartitionStore store, ItemMoves moves, CancelTarget
         (head, extra) -> {
           Tombstone tombstone = cancels().tombstones.ofItem(extra);
           if (tombstone != null) {
-            moves.cancels().cascade().add(extra, tombstone.cancellation());
+            turn.cancels().cascade().add(extra, tombstone.cancellation());
             byReason
                 .computeIfAbsent(tombstone.cancellation().reason(), _ -> new ArrayList<>())
                 .add(head.position());
           }
         };
-    moves
-        .memory()
+    turn.memory()
         .leases
         .forEach(head -> {
           if (!cancels().leases.isCancelled(head.position())) {
             page.add(head);
           }
           if (page.size() == PartSweep.PAGE_ROWS) {
-            moves.chain().withExtras(page, check);
+            turn.chain().withExtras(page, check);
             page.clear();
           }
         });
-    moves.chain().withExtras(page, check);
+    turn.chain().withExtras(page, check);
     byReason.forEach((reason, positions) ->
-        CancelTurn.pages(positions).forEach(some -> moves.cancels().mark(some, reason)));
+        CancelTurn.pages(positions).forEach(some -> turn.cancels().mark(some, reason)));
   }
 
   /// Must be called for the items of an accepted batch. Those that are parts of cancelled jobs are
@@ -119,8 +118,8 @@ public record CancelledParts(PartitionStore store, ItemMoves moves, CancelTarget
         jobs.addAll(JobRuns.cancelling(item));
       }
     }
-    ofLateParts(cancels().jobs.among(jobs, moves))
-        .forEach(late -> moves.cancels().addTombstone(late, false));
+    ofLateParts(cancels().jobs.among(jobs, turn))
+        .forEach(late -> turn.cancels().addTombstone(late, false));
   }
 
   /// Deletes the cancelled parts among the rows of `lane` that are about to be put into batches.
@@ -133,8 +132,7 @@ public record CancelledParts(PartitionStore store, ItemMoves moves, CancelTarget
         for (int i = 0; i < routed.rows().size(); i++) {
           ItemHead row = routed.rows().get(i);
           if (lane.get(row.position()) != null) {
-            moves
-                .cancels()
+            turn.cancels()
                 .endIfCancelled(
                     row, ItemExtra.decode(routed.transfers().get(i).item().content().extra()));
           }
@@ -146,34 +144,33 @@ public record CancelledParts(PartitionStore store, ItemMoves moves, CancelTarget
   /// Runs the next pages of the sweeps that are due. Must be called after the turn's timeouts, and
   /// before its commands.
   public void sweep() {
-    cancels().jobs.step(moves);
+    cancels().jobs.step(turn);
     Tombstones tombstones = cancels().tombstones;
     if (!tombstones.isEmpty()) {
       tombstones.swept(
           tombstones.unsent.step(
-              store, moves, rows -> moves.chain().withExtras(rows, this::sweepUnsent)));
+              store, turn, rows -> turn.chain().withExtras(rows, this::sweepUnsent)));
       tombstones.swept(
           tombstones.items.step(
               store,
-              moves,
+              turn,
               rows ->
-                  moves
-                      .chain()
+                  turn.chain()
                       .withExtras(
-                          rows.stream().filter(moves.rows()::waits).toList(), this::sweepItem)));
+                          rows.stream().filter(turn.rows()::waits).toList(), this::sweepItem)));
     }
   }
 
   private void sweepUnsent(ItemHead row, ItemExtra extra) {
-    if (!moves.changes().isFull()) {
-      moves.cancels().endIfCancelled(row, extra);
+    if (!turn.changes().isFull()) {
+      turn.cancels().endIfCancelled(row, extra);
     }
   }
 
   private void sweepItem(ItemHead head, ItemExtra extra) {
     Tombstone tombstone = cancels().tombstones.ofItem(extra);
-    if (tombstone != null && !moves.changes().isFull()) {
-      moves.cancels().endWaiting(head, extra, tombstone);
+    if (tombstone != null && !turn.changes().isFull()) {
+      turn.cancels().endWaiting(head, extra, tombstone);
     }
   }
 }

@@ -1,7 +1,7 @@
 package io.querator.queue.cancel;
 
 import io.querator.queue.memory.PartitionMemory;
-import io.querator.queue.turn.ItemMoves;
+import io.querator.queue.turn.TurnContext;
 import io.querator.storage.item.ItemExtra;
 import io.querator.storage.item.JobRuns;
 import io.querator.storage.item.PartQueues;
@@ -46,26 +46,25 @@ final class Cascade {
     }
   }
 
-  void write(ItemMoves moves) {
-    byCause.forEach((cause, parents) -> write(cause, parents, moves));
+  void write(TurnContext turn) {
+    byCause.forEach((cause, parents) -> write(cause, parents, turn));
     byCause.clear();
   }
 
-  private static void write(Cancellation cause, Parents parents, ItemMoves moves) {
-    PartitionMemory memory = moves.memory();
+  private static void write(Cancellation cause, Parents parents, TurnContext turn) {
+    PartitionMemory memory = turn.memory();
     boolean anyQueue = PartQueues.bounded(parents.queues.stream()).contains(PartQueues.ANY);
     // A partition that has never had parts ignores a cancellation that does not name its queue.
     Stream<String> receiving = anyQueue ? memory.lanes.receivingQueues() : Stream.empty();
     List<String> queues = PartQueues.bounded(Stream.concat(receiving, parents.queues.stream()));
-    moves.useJobFormat();
+    turn.useJobFormat();
     for (List<String> origins : CancelTurn.pages(parents.origins)) {
       Cancellation cancellation = cause.of(origins);
-      moves
-          .changes()
+      turn.changes()
           .putState(new OutgoingCancellation(memory.nextLease(), cancellation, queues).encode());
       // Without this tombstone, the parts are sent, and their targets cancel them.
       if (memory.lanes.hasOutgoing() && !memory.cancels.tombstones.isFull()) {
-        moves.cancels().addTombstone(cancellation, true);
+        turn.cancels().addTombstone(cancellation, true);
       }
     }
     memory.cancels.outgoing.added();

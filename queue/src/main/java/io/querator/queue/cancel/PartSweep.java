@@ -3,8 +3,8 @@ package io.querator.queue.cancel;
 import static java.util.Objects.requireNonNull;
 
 import io.querator.queue.memory.PartitionMemory;
-import io.querator.queue.turn.ItemMoves;
 import io.querator.queue.turn.RowCursor;
+import io.querator.queue.turn.TurnContext;
 import io.querator.storage.PartitionStore;
 import io.querator.storage.item.ItemHead;
 import java.util.HashSet;
@@ -77,25 +77,25 @@ final class PartSweep {
   ///
   /// @param cancel ends the cancelled parts among some rows until the turn is full
   /// @return the tombstones whose round has ended
-  Set<Long> step(PartitionStore store, ItemMoves moves, Consumer<List<ItemHead>> cancel) {
-    if (moves.now() < nextStep()) {
+  Set<Long> step(PartitionStore store, TurnContext turn, Consumer<List<ItemHead>> cancel) {
+    if (turn.now() < nextStep()) {
       return Set.of();
     }
-    PartitionMemory memory = moves.memory();
+    PartitionMemory memory = turn.memory();
     if (current.isEmpty()) {
       beginRound(memory);
     }
     int max = Math.min(PAGE_ROWS, memory.limits.chunkItems());
     RowCursor cursor = requireNonNull(round);
     List<ItemHead> page = cursor.read(store, memory.opened(), max);
-    long before = moves.totals().cancelled;
+    long before = turn.totals().cancelled;
     cancel.accept(
         page.stream()
-            .filter(row -> cursor.covers(row) && !moves.changes().takes(row.position()))
+            .filter(row -> cursor.covers(row) && !turn.changes().takes(row.position()))
             .toList());
-    idlePages = moves.totals().cancelled == before ? idlePages + 1 : 0;
-    nextPage = idlePages > QUICK_PAGES ? moves.now() + PAGE_PAUSE_MICROS : Long.MIN_VALUE;
-    if (moves.changes().isFull() || cursor.advance(page, max)) {
+    idlePages = turn.totals().cancelled == before ? idlePages + 1 : 0;
+    nextPage = idlePages > QUICK_PAGES ? turn.now() + PAGE_PAUSE_MICROS : Long.MIN_VALUE;
+    if (turn.changes().isFull() || cursor.advance(page, max)) {
       return Set.of();
     }
     Set<Long> ended = Set.copyOf(current);

@@ -1,7 +1,7 @@
 package io.querator.queue.chain;
 
 import io.querator.queue.ItemId;
-import io.querator.queue.turn.ItemMoves;
+import io.querator.queue.turn.TurnContext;
 import io.querator.storage.item.ItemAlias;
 import io.querator.storage.item.ItemContent;
 import io.querator.storage.item.ItemExtra;
@@ -18,13 +18,13 @@ import java.util.stream.Collectors;
 /// Writes and deletes the [AliasRecord]s of a partition. Owned by the partition loop; lives for one
 /// turn.
 public final class Aliases {
-  private final ItemMoves moves;
+  private final TurnContext turn;
 
   /// By position, the records of the items that have arrived from other queues.
   private final Map<Long, KeyEntry> arrivals = new HashMap<>();
 
-  Aliases(ItemMoves moves) {
-    this.moves = moves;
+  Aliases(TurnContext turn) {
+    this.turn = turn;
   }
 
   /// Inserts an item, and a record for its alias if it has one.
@@ -32,19 +32,19 @@ public final class Aliases {
   /// @param insert adds the row with the given content
   public ItemHead insert(
       ItemContent content, long createdAt, Function<ItemContent, ItemHead> insert) {
-    boolean mayHaveAlias = moves.settings().keeping().keeps() && ItemAlias.mayBeIn(content.extra());
+    boolean mayHaveAlias = turn.settings().keeping().keeps() && ItemAlias.mayBeIn(content.extra());
     ItemExtra extra = mayHaveAlias ? ItemExtra.decode(content.extra()) : ItemExtra.NONE;
     if (extra.alias().isEmpty()) {
       return insert.apply(content);
     }
-    moves.useJobFormat();
+    turn.useJobFormat();
     ItemAlias alias =
         extra.alias().createdAt() == 0
             ? new ItemAlias(extra.alias().name(), createdAt)
             : extra.alias();
     ItemHead head = insert.apply(content.with(extra.with(alias)));
     if (extra.origin().isEmpty()) {
-      moves.changes().addKey(key(alias, ItemId.of(moves.memory().key(), head)));
+      turn.changes().addKey(key(alias, ItemId.of(turn.memory().key(), head)));
     } else {
       arrivals.put(head.position(), key(alias, ItemId.parse(extra.origin())));
     }
@@ -55,7 +55,7 @@ public final class Aliases {
     ItemAlias alias = row.extra().alias();
     if (!alias.isEmpty()) {
       arrivals.remove(row.head().position());
-      moves.changes().removeKey(key(alias, ItemId.parse(row.origin())).hash());
+      turn.changes().removeKey(key(alias, ItemId.parse(row.origin())).hash());
     }
   }
 
@@ -67,10 +67,10 @@ public final class Aliases {
     }
     Set<KeyHash> hashes =
         arrivals.values().stream().map(KeyEntry::hash).collect(Collectors.toSet());
-    Map<KeyHash, KeyEntry> stored = moves.rows().keysFrom(KeyEntry.KEPT, hashes);
+    Map<KeyHash, KeyEntry> stored = turn.rows().keysFrom(KeyEntry.KEPT, hashes);
     for (KeyEntry key : arrivals.values()) {
-      if (!stored.containsKey(key.hash()) || moves.changes().removes(key.hash())) {
-        moves.changes().addKey(key);
+      if (!stored.containsKey(key.hash()) || turn.changes().removes(key.hash())) {
+        turn.changes().addKey(key);
       }
     }
     arrivals.clear();

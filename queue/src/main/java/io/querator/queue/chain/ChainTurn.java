@@ -9,7 +9,7 @@ import io.querator.queue.flow.GroupHolds;
 import io.querator.queue.memory.PartitionMemory;
 import io.querator.queue.transfer.TransferTargets;
 import io.querator.queue.turn.IncomingItems;
-import io.querator.queue.turn.ItemMoves;
+import io.querator.queue.turn.TurnContext;
 import io.querator.storage.PartitionStore;
 import io.querator.storage.StorageException;
 import io.querator.storage.item.ItemAttributes;
@@ -36,7 +36,7 @@ import org.jspecify.annotations.Nullable;
 /// Adds kept items, follow-ups and joins to a turn. Owned by the partition loop; lives for one
 /// turn.
 ///
-/// The loop does not cache the first ids of items, or whether they are parts. So [ItemMoves] only
+/// The loop does not cache the first ids of items, or whether they are parts. So [TurnContext] only
 /// reports which items leave their positions, and [#finish] reads the `extra` of all of them in one
 /// query and writes the consequences. For example, when a part is completed in a queue with `keep`,
 /// its row moves among the kept rows, and a report for its parent is inserted in the same commit.
@@ -51,7 +51,7 @@ public final class ChainTurn {
 
   public final Aliases aliases;
   private final PartitionStore store;
-  private final ItemMoves moves;
+  private final TurnContext turn;
   private final PartitionMemory memory;
   private final ChainMemory chains;
 
@@ -62,23 +62,23 @@ public final class ChainTurn {
   private final List<ItemHead> deletedKept = new ArrayList<>();
   private @Nullable Joins joins;
 
-  public ChainTurn(PartitionStore store, ItemMoves moves) {
+  public ChainTurn(PartitionStore store, TurnContext turn) {
     this.store = store;
-    this.moves = moves;
-    memory = moves.memory();
+    this.turn = turn;
+    memory = turn.memory();
     chains = memory.chains;
-    aliases = new Aliases(moves);
-    chains.locations.beginTurn(moves.settings().keeping().keeps(), memory.lastNumber());
-    if (moves.settings().keeping().keeps()) {
+    aliases = new Aliases(turn);
+    chains.locations.beginTurn(turn.settings().keeping().keeps(), memory.lastNumber());
+    if (turn.settings().keeping().keeps()) {
       chains.use();
     }
   }
 
-  // What ItemMoves reports. Each method must be called before the change is added to the turn.
+  // What TurnContext reports. Each method must be called before the change is added to the turn.
 
   /// Records that an attempt of a leased item has failed.
   public void failed(ItemHead head, String error) {
-    if (moves.settings().keeping().keeps()) {
+    if (turn.settings().keeping().keeps()) {
       departure(head).failure = error;
     }
   }
@@ -130,8 +130,8 @@ public final class ChainTurn {
   }
 
   private Departure departure(ItemHead head) {
-    boolean written = moves.changes().writes(head.position());
-    Move earlier = written ? moves.changes().movedTo(head.position()) : null;
+    boolean written = turn.changes().writes(head.position());
+    Move earlier = written ? turn.changes().movedTo(head.position()) : null;
     Departure departure =
         departures.computeIfAbsent(
             earlier == null ? head.position() : earlier.from(),
@@ -139,11 +139,11 @@ public final class ChainTurn {
                 new Departure(
                     earlier == null
                         ? head
-                        : moves.rows().heads(new PositionRange(from, from), 1).getFirst()));
-    StoredItem inserted = written ? moves.changes().inserted(head.position()) : null;
+                        : turn.rows().heads(new PositionRange(from, from), 1).getFirst()));
+    StoredItem inserted = written ? turn.changes().inserted(head.position()) : null;
     if (inserted != null) {
       departure.extra = inserted.extra();
-    } else if (!written && departure.extra == null && moves.isKnownWithoutExtra(head)) {
+    } else if (!written && departure.extra == null && turn.isKnownWithoutExtra(head)) {
       departure.extra = ItemExtra.NONE;
     }
     return departure;
@@ -163,14 +163,14 @@ public final class ChainTurn {
     }
     long reserved = reserveExtras(rows.stream());
     Map<Long, ItemChain> stored =
-        moves.rows().chains(rows.stream().map(ItemHead::position).toList());
+        turn.rows().chains(rows.stream().map(ItemHead::position).toList());
     if (reserved > 0) {
-      moves.budget().release(reserved);
+      turn.budget().release(reserved);
     }
     Map<Long, ItemChain> current = new HashMap<>();
     for (ItemHead row : rows) {
       ItemChain chain = stored.getOrDefault(row.position(), ItemChain.NONE);
-      Move move = moves.changes().movedTo(row.position());
+      Move move = turn.changes().movedTo(row.position());
       Departure departure = move == null ? null : departures.get(move.from());
       SplitRequest split = departure == null ? null : departure.split;
       current.put(row.position(), split == null ? chain : split.begunAt(row.position(), chain));
@@ -182,15 +182,15 @@ public final class ChainTurn {
 
   /// Deletes an outgoing row that its target has stored.
   public void delivered(ItemHead row) {
-    moves.changes().remove(row);
-    new ChainWriter(moves).left(row);
+    turn.changes().remove(row);
+    new ChainWriter(turn).left(row);
   }
 
   /// Gives up outgoing rows that are in no open batch. Follow-ups and parts die, and copies and
   /// reports are deleted. Blocks.
   public void undeliverable(List<ItemHead> rows, DropReason reason) {
     Map<Long, ItemExtra> extras = extras(rows.stream().map(ItemHead::position).toList());
-    ChainWriter writer = new ChainWriter(moves);
+    ChainWriter writer = new ChainWriter(turn);
     for (ItemHead row : rows) {
       ItemChain chain = requireNonNull(extras.get(row.position())).chain();
       ItemChain.Send send = chain.send();
@@ -204,15 +204,15 @@ public final class ChainTurn {
         delivered(row);
         continue;
       }
-      if (moves.cancels().endIfCancelled(row, requireNonNull(extras.get(row.position())))) {
+      if (turn.cancels().endIfCancelled(row, requireNonNull(extras.get(row.position())))) {
         continue;
       }
-      moves.deadLetterOutgoing(row, send.queue(), reason);
+      turn.deadLetterOutgoing(row, send.queue(), reason);
       writer.left(row);
       boolean awaitsRedrive =
-          reason != DropReason.NO_QUEUE && !moves.settings().deadQueue().isEmpty();
+          reason != DropReason.NO_QUEUE && !turn.settings().deadQueue().isEmpty();
       if (chain.part() != null && !(chain.part().required() && awaitsRedrive)) {
-        writer.report(chain, "", ItemChain.Ending.failed(ItemMoves.text(reason)), "");
+        writer.report(chain, "", ItemChain.Ending.failed(TurnContext.text(reason)), "");
       }
     }
   }
@@ -220,7 +220,7 @@ public final class ChainTurn {
   /// Deletes a part that has not been sent, and reports it to its parent as cancelled.
   public void cancelUnsent(ItemHead row, ItemChain chain, String error) {
     delivered(row);
-    new ChainWriter(moves).report(chain, "", ItemChain.Ending.CANCELLED, error);
+    new ChainWriter(turn).report(chain, "", ItemChain.Ending.CANCELLED, error);
   }
 
   /// Adds the follow-ups, parts and copies of an accepted batch.
@@ -232,7 +232,7 @@ public final class ChainTurn {
             .anyMatch(extra -> ItemExtra.decode(extra).chain().part() != null)) {
       chains.use();
     }
-    incoming.produce(incoming.behindDueItems(new AddCommand.Produce(items, moves.now(), null)));
+    incoming.produce(incoming.behindDueItems(new AddCommand.Produce(items, turn.now(), null)));
   }
 
   /// Takes a report of an accepted batch.
@@ -244,11 +244,11 @@ public final class ChainTurn {
 
   /// Deletes a kept row, and with it the job's [JobRecordCleanup].
   public void deleteKept(ItemHead head) {
-    new ChainWriter(moves).removeKept(head);
+    new ChainWriter(turn).removeKept(head);
     if (JobRecordCleanup.isNeeded(memory)) {
       deletedKept.add(head);
     } else {
-      moves.discards(head);
+      turn.discards(head);
     }
   }
 
@@ -256,13 +256,13 @@ public final class ChainTurn {
   public void deleteDamaged(ItemHead row) {
     switch (row.state()) {
       case KEPT -> {
-        new ChainWriter(moves).removeKept(row);
-        new RetainedJobs(moves).forget(row);
+        new ChainWriter(turn).removeKept(row);
+        new RetainedJobs(turn).forget(row);
         chains.tenants.removeUnknown();
       }
       case OUTGOING -> delivered(row);
       case QUEUED, DELAYED, REDRIVEN, DEAD, PART_RESULT, CRON_SCHEDULE ->
-          moves.changes().remove(row);
+          turn.changes().remove(row);
     }
   }
 
@@ -272,22 +272,22 @@ public final class ChainTurn {
     if (!chains.isInUse()) {
       return;
     }
-    if (chains.mustLockOut(moves.settings())) {
-      moves.useLoopAndHandlerFormat();
+    if (chains.mustLockOut(turn.settings())) {
+      turn.useLoopAndHandlerFormat();
     }
-    chains.suspended.step(store, moves.now());
+    chains.suspended.step(store, turn.now());
     // This reads the stored locations, so it must precede the step that adds the missing ones.
-    chains.extraAliases.step(moves, page -> new ExtraAliases(moves).deleteUnused(page));
-    chains.locations.step(store, moves);
-    chains.tenants.step(store, moves);
-    if (!chains.isOutdated(moves.settings())) {
-      chains.definedAt = moves.settings().scope().version();
-      chains.subscriptions.step(moves, reader(), targets);
-      chains.keptSweep.step(moves, reader());
+    chains.extraAliases.step(turn, page -> new ExtraAliases(turn).deleteUnused(page));
+    chains.locations.step(store, turn);
+    chains.tenants.step(store, turn);
+    if (!chains.isOutdated(turn.settings())) {
+      chains.definedAt = turn.settings().scope().version();
+      chains.subscriptions.step(turn, reader(), targets);
+      chains.keptSweep.step(turn, reader());
     }
-    chains.joinSweep.step(moves);
-    chains.groupHolds.step(moves, page -> moves.holds().deleteExpired(page));
-    chains.recheckParkedJobs(store, moves.now());
+    chains.joinSweep.step(turn);
+    chains.groupHolds.step(turn, page -> turn.holds().deleteExpired(page));
+    chains.recheckParkedJobs(store, turn.now());
   }
 
   /// Writes the consequences of everything that was recorded. Must be called once, after the turn's
@@ -298,14 +298,14 @@ public final class ChainTurn {
     if (!chains.isInUse()) {
       return;
     }
-    chains.keptJoins.release(moves, joins());
+    chains.keptJoins.release(turn, joins());
     if (memory.checkpoints.isInUse()) {
-      wake.accept(moves.checkpoints().toWake());
+      wake.accept(turn.checkpoints().toWake());
     }
     if (!reports.isEmpty()) {
-      wake.accept(new PartArrivals(moves, joins()).add(reports));
+      wake.accept(new PartArrivals(turn, joins()).add(reports));
     }
-    writeDepartures(new HandlerJobs(moves, incoming, Command.AT_ONCE));
+    writeDepartures(new HandlerJobs(turn, incoming, Command.AT_ONCE));
   }
 
   /// Writes the consequences for expired items that the assignment has dead-lettered since
@@ -313,7 +313,7 @@ public final class ChainTurn {
   public void finishAssignment(IncomingItems incoming) {
     if (!departures.isEmpty()) {
       // The turn has finished with its subqueues, so a later turn must put new jobs there.
-      writeDepartures(new HandlerJobs(moves, incoming, incoming.earliestScheduled()));
+      writeDepartures(new HandlerJobs(turn, incoming, incoming.earliestScheduled()));
     }
   }
 
@@ -322,10 +322,9 @@ public final class ChainTurn {
     if (memory.checkpoints.isInUse()) {
       noteCheckpoints();
     }
-    new DepartureEffects(moves, reader(), joins(), handlers).write(departures.values());
+    new DepartureEffects(turn, reader(), joins(), handlers).write(departures.values());
     if (chains.hasParkedJobs) {
-      moves
-          .parked()
+      turn.parked()
           .follow(
               departures.values().stream()
                   .filter(Departure::mayBeParked)
@@ -338,15 +337,15 @@ public final class ChainTurn {
             .map(one -> one.hold(memory.key()))
             .toList();
     if (!holds.isEmpty()) {
-      moves.holds().follow(holds);
+      turn.holds().follow(holds);
     }
     if (JobRecordCleanup.isNeeded(memory)) {
       releaseAttachments();
       aliases.writeArrivals();
     }
     departures.clear();
-    joins().write(moves.changes());
-    chains.writeSummary(moves.changes());
+    joins().write(turn.changes());
+    chains.writeSummary(turn.changes());
   }
 
   private void readExtras() {
@@ -371,18 +370,18 @@ public final class ChainTurn {
   private void noteCheckpoints() {
     List<Departure> ended = departures.values().stream().filter(one -> one.ending != null).toList();
     Set<String> origins =
-        moves.checkpoints().existFor(ended.stream().map(one -> one.origin(memory.key())).toList());
+        turn.checkpoints().existFor(ended.stream().map(one -> one.origin(memory.key())).toList());
     ended.forEach(one -> one.endsWithCheckpoints = origins.contains(one.origin(memory.key())));
     departures.keySet().forEach(memory.checkpoints::forget);
   }
 
   private void releaseAttachments() {
-    JobRecordCleanup attachments = new JobRecordCleanup(moves);
-    attachments.release(ended(one -> one.isLastRow(moves.settings())).toList());
-    new RetainedJobs(moves)
+    JobRecordCleanup attachments = new JobRecordCleanup(turn);
+    attachments.release(ended(one -> one.isLastRow(turn.settings())).toList());
+    new RetainedJobs(turn)
         .release(
             ended(one ->
-                one.extra().chain().failedJob() != null && !one.leavesKeptCopy(moves.settings())));
+                one.extra().chain().failedJob() != null && !one.leavesKeptCopy(turn.settings())));
     // Deleting the record of a handler's job can add the record of its failed job to the list.
     for (int from = 0; from < deletedKept.size(); ) {
       int to = Math.min(deletedKept.size(), from + KEPT_EXTRAS_MAX);
@@ -416,7 +415,7 @@ public final class ChainTurn {
     Map<Long, ItemExtra> extras = new HashMap<>();
     for (int from = 0; from < sorted.length; from += EXTRAS_MAX) {
       long[] page = Arrays.copyOfRange(sorted, from, Math.min(sorted.length, from + EXTRAS_MAX));
-      Map<Long, byte[]> stored = moves.rows().storedExtras(page);
+      Map<Long, byte[]> stored = turn.rows().storedExtras(page);
       for (long position : page) {
         extras.put(position, ItemExtra.decode(stored.get(position)));
       }
@@ -431,7 +430,7 @@ public final class ChainTurn {
     Map<Long, ItemExtra> extras = checkedExtras(page);
     page.forEach(head -> action.accept(head, requireNonNull(extras.get(head.position()))));
     if (reserved > 0) {
-      moves.budget().release(reserved);
+      turn.budget().release(reserved);
     }
   }
 
@@ -453,7 +452,7 @@ public final class ChainTurn {
     if (bytes <= UNRESERVED_BYTES_MAX) {
       return 0;
     }
-    moves.budget().reserve(2 * bytes); // Each `extra` exists as text and in decoded form.
+    turn.budget().reserve(2 * bytes); // Each `extra` exists as text and in decoded form.
     return 2 * bytes;
   }
 

@@ -3,7 +3,7 @@ package io.querator.queue.chain;
 import static java.util.Objects.requireNonNull;
 
 import io.querator.queue.memory.PartitionMemory;
-import io.querator.queue.turn.ItemMoves;
+import io.querator.queue.turn.TurnContext;
 import io.querator.storage.Micros;
 import io.querator.storage.item.ChainRows;
 import io.querator.storage.item.ItemChain;
@@ -18,7 +18,7 @@ import java.time.Instant;
 /// Inserts and deletes [ChainRows], and keeps their counts. Owned by the partition loop; lives for
 /// one turn.
 
-record ChainWriter(ItemMoves moves) {
+record ChainWriter(TurnContext turn) {
   /// The expiry time of rows that do not expire: the start of the year 9999.
   static final long NO_EXPIRY = Micros.of(Instant.parse("9999-01-01T00:00:00Z"));
 
@@ -35,7 +35,7 @@ record ChainWriter(ItemMoves moves) {
   void report(ItemChain chain, String origin, ItemChain.Ending ending, String error) {
     ItemChain.Parent parent = requireNonNull(chain.parent(), "parent");
     ItemChain.Part part = requireNonNull(chain.part(), "part");
-    String queue = chain.send() == null ? moves.settings().queue() : chain.send().queue();
+    String queue = chain.send() == null ? turn.settings().queue() : chain.send().queue();
     int parts = chain.split() == null ? 0 : chain.split().total();
     PartReport report =
         new PartReport(
@@ -51,46 +51,46 @@ record ChainWriter(ItemMoves moves) {
   }
 
   private ItemHead addToLane(long lane, ItemContent content, long expireAt) {
-    ItemHead head = insert(lane, content, moves.now(), expireAt, 0);
-    moves.memory().lanes.add(head);
-    if (moves.memory().lanes.isSending(lane)) {
-      moves.memory().flow().contents.offer(new StoredItem(head, content));
+    ItemHead head = insert(lane, content, turn.now(), expireAt, 0);
+    turn.memory().lanes.add(head);
+    if (turn.memory().lanes.isSending(lane)) {
+      turn.memory().flow().contents.offer(new StoredItem(head, content));
     }
-    moves.memory().chains.outgoing++;
+    turn.memory().chains.outgoing++;
     return head;
   }
 
   /// Records that an outgoing row has been deleted or dead-lettered.
   void left(ItemHead outgoing) {
-    moves.memory().chains.outgoing--;
-    moves.memory().flow().contents.remove(outgoing.position());
-    moves.memory().chains.subscriptions.delivered(outgoing.position());
+    turn.memory().chains.outgoing--;
+    turn.memory().flow().contents.remove(outgoing.position());
+    turn.memory().chains.subscriptions.delivered(outgoing.position());
   }
 
   /// Records that this turn writes a kept row at `position`.
   void kept(long position) {
-    ChainMemory chains = moves.memory().chains;
+    ChainMemory chains = turn.memory().chains;
     long number = Position.number(position);
     if (chains.kept++ == 0) {
       chains.keptFrom = number;
-      chains.keptSweep.oldestEndedAt(moves.now());
+      chains.keptSweep.oldestEndedAt(turn.now());
     }
     chains.keptFrom = Math.min(chains.keptFrom, number);
     chains.lastKept = Math.max(chains.lastKept, number);
   }
 
   void removeKept(ItemHead head) {
-    moves.changes().remove(head);
-    moves.memory().chains.kept--;
-    moves.memory().chains.keptJoins.deleted(head, moves.memory().chains);
+    turn.changes().remove(head);
+    turn.memory().chains.kept--;
+    turn.memory().chains.keptJoins.deleted(head, turn.memory().chains);
   }
 
   ItemHead insert(long dueAt, ItemContent content, long createdAt, long expireAt, int attempts) {
-    PartitionMemory memory = moves.memory();
+    PartitionMemory memory = turn.memory();
     ItemHead head =
         new ItemHead(
                 memory.nextNotReady(),
-                memory.placedAt(moves.now()),
+                memory.placedAt(turn.now()),
                 createdAt,
                 expireAt,
                 dueAt,
@@ -98,7 +98,7 @@ record ChainWriter(ItemMoves moves) {
                 0,
                 "")
             .sizedFor(content);
-    moves.changes().insert(new StoredItem(head, content));
+    turn.changes().insert(new StoredItem(head, content));
     return head;
   }
 }

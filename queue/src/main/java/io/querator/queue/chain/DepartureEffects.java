@@ -5,7 +5,7 @@ import static java.util.Objects.requireNonNull;
 import io.querator.queue.ItemId;
 import io.querator.queue.budget.MemoryPool;
 import io.querator.queue.memory.PartitionMemory;
-import io.querator.queue.turn.ItemMoves;
+import io.querator.queue.turn.TurnContext;
 import io.querator.storage.Micros;
 import io.querator.storage.item.ChainRows;
 import io.querator.storage.item.Heads;
@@ -41,7 +41,7 @@ final class DepartureEffects {
   /// Failed items are read in pages of this size.
   private static final long PAGE_BYTES = 4 << 20;
 
-  private final ItemMoves moves;
+  private final TurnContext turn;
   private final PartitionMemory memory;
   private final ChainReader reader;
   private final ChainWriter writer;
@@ -59,13 +59,13 @@ final class DepartureEffects {
     }
   }
 
-  DepartureEffects(ItemMoves moves, ChainReader reader, Joins joins, HandlerJobs handlers) {
+  DepartureEffects(TurnContext turn, ChainReader reader, Joins joins, HandlerJobs handlers) {
     this.handlers = handlers;
-    this.moves = moves;
+    this.turn = turn;
     this.reader = reader;
     this.joins = joins;
-    memory = moves.memory();
-    writer = new ChainWriter(moves);
+    memory = turn.memory();
+    writer = new ChainWriter(turn);
   }
 
   /// Blocks if an item with a join has ended, or an item was dead-lettered or may have a handler.
@@ -87,13 +87,13 @@ final class DepartureEffects {
     memory.chains.suspended.remove(departure.head, before.chain());
     String origin = departure.origin(memory.key());
     if (!before.origin().isEmpty()) {
-      moves.changes().removeKey(LocationRecord.hash(origin, departure.head.position()));
+      turn.changes().removeKey(LocationRecord.hash(origin, departure.head.position()));
     }
     ItemChain chain = departure.leavesJoin() ? leaveJoin(departure) : before.chain();
     // A handler's job depends on its failed job's checkpoints, so it is resumed like a job that has
     // its own.
     if (departure.endsWithCheckpoints
-        || (chain.readsFailedJob() && departure.leavesKeptCopy(moves.settings()))) {
+        || (chain.readsFailedJob() && departure.leavesKeptCopy(turn.settings()))) {
       chain = chain.withCheckpoints();
     }
     if (departure.failure != null) {
@@ -101,14 +101,14 @@ final class DepartureEffects {
           chain.plus(
               new ItemChain.Failure(
                   departure.head.attempts(),
-                  new JobHistory(chain).next(moves.now()),
+                  new JobHistory(chain).next(turn.now()),
                   shortened(departure.failure)));
     }
     if (departure.ending == null) {
       stay(departure, origin, chain);
     } else {
-      if (!departure.ending.isCompleted() && !departure.isLastRow(moves.settings())) {
-        chain = new JobHistory(chain).died(moves.now(), departure.ending.reason(), memory.key());
+      if (!departure.ending.isCompleted() && !departure.isLastRow(turn.settings())) {
+        chain = new JobHistory(chain).died(turn.now(), departure.ending.reason(), memory.key());
       }
       end(departure, origin, chain, departure.ending);
     }
@@ -128,8 +128,8 @@ final class DepartureEffects {
     if (hash == null || join == null) {
       return item.chain();
     }
-    if (departure.ending == null || departure.isLastRow(moves.settings())) {
-      joins.finish(hash, moves);
+    if (departure.ending == null || departure.isLastRow(turn.settings())) {
+      joins.finish(hash, turn);
     }
     return Joins.counted(item.chain(), join);
   }
@@ -143,8 +143,8 @@ final class DepartureEffects {
     if (!chain.equals(departure.extra().chain())) {
       amend(move, move.dueAt(), chain);
     }
-    if (moves.settings().keeping().keeps() || chain.split() != null || chain.lastWait() != null) {
-      moves.changes().addKey(new LocationRecord(move.to(), move.placedAt()).encode(origin));
+    if (turn.settings().keeping().keeps() || chain.split() != null || chain.lastWait() != null) {
+      turn.changes().addKey(new LocationRecord(move.to(), move.placedAt()).encode(origin));
     }
   }
 
@@ -154,13 +154,13 @@ final class DepartureEffects {
       return chain.with(new ItemChain.Wait(position, request.until()));
     }
     if (request.requireSuccess()) {
-      moves.useJobFormat();
+      turn.useJobFormat();
     }
     List<FollowUp> parts = request.parts();
     List<String> ancestors = departure.extra().partOf();
     List<String> laterRuns = JobRuns.forPartsOf(departure.extra());
     if (!ancestors.isEmpty()) {
-      moves.cancels().addNestedQueues(parts.stream().map(part -> part.target().queue()).toList());
+      turn.cancels().addNestedQueues(parts.stream().map(part -> part.target().queue()).toList());
     }
     if (!parts.isEmpty()) {
       joins.put(
@@ -197,16 +197,16 @@ final class DepartureEffects {
                     request.gather(),
                     PartTargets.of(
                         position, parts.stream().map(part -> part.anchor().bits()).toList())));
-    return new JobHistory(after).split(moves.now(), parts.size());
+    return new JobHistory(after).split(turn.now(), parts.size());
   }
 
   private void send(FollowUp item, String origin, ItemChain.@Nullable Part part) {
-    ItemChain.Parent parent = new ItemChain.Parent(moves.settings().queue(), origin);
-    long from = Math.max(moves.now(), item.item().enqueueAt());
+    ItemChain.Parent parent = new ItemChain.Parent(turn.settings().queue(), origin);
+    long from = Math.max(turn.now(), item.item().enqueueAt());
     writer.send(
         item.anchor().bits(),
         item.outgoing(parent, part),
-        Math.min(from + moves.settings().expireMicros(), ChainWriter.NO_EXPIRY));
+        Math.min(from + turn.settings().expireMicros(), ChainWriter.NO_EXPIRY));
   }
 
   private void end(Departure departure, String origin, ItemChain chain, ItemChain.Ending ending) {
@@ -221,7 +221,7 @@ final class DepartureEffects {
       return;
     }
     Ended ended = new Ended(departure, origin, chain, error);
-    if (departure.leavesKeptCopy(moves.settings()) || handlers.mayHandle(chain, ending)) {
+    if (departure.leavesKeptCopy(turn.settings()) || handlers.mayHandle(chain, ending)) {
       unread.put(move.from(), ended);
     } else if (ChainRows.isKept(move.dueAt())) {
       keep(ended, chain);
@@ -245,7 +245,7 @@ final class DepartureEffects {
   private void endUnread() {
     List<ItemHead> heads = unread.values().stream().map(one -> one.departure().head).toList();
     for (List<ItemHead> page : Heads.pages(heads, PAGE_BYTES)) {
-      moves.budget().reserve(MemoryPool.costOf(page));
+      turn.budget().reserve(MemoryPool.costOf(page));
       for (StoredItem row : reader.store().items(reader.opened(), Heads.positions(page))) {
         end(requireNonNull(unread.get(row.position())), row.content());
       }
@@ -266,13 +266,13 @@ final class DepartureEffects {
             : Optional.empty();
     ItemChain chain = handler.map(job.chain()::with).orElse(job.chain());
     long kept =
-        job.departure().leavesKeptCopy(moves.settings())
+        job.departure().leavesKeptCopy(turn.settings())
             ? keepCopy(job, chain, content)
             : keep(job, chain);
     if (handler.isPresent()) {
-      new RetainedJobs(moves).retain(kept);
+      new RetainedJobs(turn).retain(kept);
     } else {
-      moves.budget().release(MemoryPool.costOf(content.payload().length));
+      turn.budget().release(MemoryPool.costOf(content.payload().length));
     }
   }
 
@@ -286,13 +286,13 @@ final class DepartureEffects {
             : keptAt(job.origin());
     ItemExtra noted = requireNonNull(move.noted()).with(chain.with(job.ending()));
     boolean hasNewError = !job.error().equals(departure.extra().error());
-    moves.changes().amend(move.with(dueAt, hasNewError ? noted.withError(job.error()) : noted));
+    turn.changes().amend(move.with(dueAt, hasNewError ? noted.withError(job.error()) : noted));
     kept(move.to(), job.origin(), chain);
     memory.chains.tenants.add(
         move.to(),
         move.placedAt(),
         departure.extra().with(chain.with(job.ending())),
-        moves.changes());
+        turn.changes());
     return move.to();
   }
 
@@ -324,7 +324,7 @@ final class DepartureEffects {
             head.expireAt(),
             head.attempts());
     kept(row.position(), job.origin(), chain);
-    memory.chains.tenants.add(row.position(), row.placedAt(), copy, moves.changes());
+    memory.chains.tenants.add(row.position(), row.placedAt(), copy, turn.changes());
     return row.position();
   }
 
@@ -332,8 +332,8 @@ final class DepartureEffects {
   /// has its tenant or group can run it. They therefore stay here for as long as the progress is
   /// kept, even if the partition count changes.
   private void pinForResume(ItemFlow flow) {
-    long until = moves.now() + memory.clockOffset + Micros.of(moves.settings().keeping().keep());
-    moves.pin(flow.subqueue(), 0, until);
+    long until = turn.now() + memory.clockOffset + Micros.of(turn.settings().keeping().keep());
+    turn.pin(flow.subqueue(), 0, until);
   }
 
   /// Whether the end of a part is reported to its join. A part that is not required has reported
@@ -362,7 +362,7 @@ final class DepartureEffects {
     writer.kept(position);
     KeyHash join = chain.split() == null ? null : JoinRecord.hash(origin, chain.split().join());
     if (join != null && joins.get(join) != null) {
-      moves.changes().addKey(new KeptJoinRecord(position, join).encode());
+      turn.changes().addKey(new KeptJoinRecord(position, join).encode());
     }
   }
 
@@ -372,6 +372,6 @@ final class DepartureEffects {
 
   private void amend(Move move, long dueAt, ItemChain chain) {
     ItemExtra noted = requireNonNull(move.noted()).with(chain);
-    moves.changes().amend(move.with(dueAt, noted));
+    turn.changes().amend(move.with(dueAt, noted));
   }
 }

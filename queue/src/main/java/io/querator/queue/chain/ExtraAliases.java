@@ -1,7 +1,7 @@
 package io.querator.queue.chain;
 
 import io.querator.queue.ItemId;
-import io.querator.queue.turn.ItemMoves;
+import io.querator.queue.turn.TurnContext;
 import io.querator.storage.Micros;
 import io.querator.storage.PartitionKey;
 import io.querator.storage.item.ChainRows;
@@ -30,7 +30,7 @@ import java.util.stream.Stream;
 /// A job can get any number of such aliases, and its row does not name them. They are therefore not
 /// deleted with the job, but by a sweep that checks whether their jobs still exist. Until then, a
 /// lookup passes over them.
-public record ExtraAliases(ItemMoves moves) {
+public record ExtraAliases(TurnContext turn) {
   /// The sweep may need a query for each key, during which the partition serves no calls.
   static final int PAGE_KEYS = 10;
 
@@ -49,7 +49,7 @@ public record ExtraAliases(ItemMoves moves) {
   /// Adds the aliases that the jobs do not have yet.
   public void add(List<Duplicate> duplicates, long createdAt) {
     Map<Long, String> own =
-        moves.rows().aliases(duplicates.stream().map(Duplicate::position).toList());
+        turn.rows().aliases(duplicates.stream().map(Duplicate::position).toList());
     Map<KeyEntry, KeyEntry> wanted = new LinkedHashMap<>();
     for (Duplicate one : duplicates) {
       if (!one.alias.equals(own.get(one.position))) {
@@ -62,12 +62,12 @@ public record ExtraAliases(ItemMoves moves) {
         read(Stream.concat(wanted.keySet().stream(), wanted.values().stream()).map(KeyEntry::hash))
             .keySet();
     Predicate<KeyEntry> isNew =
-        key -> !stored.contains(key.hash()) && moves.changes().added(key.hash()) == null;
+        key -> !stored.contains(key.hash()) && turn.changes().added(key.hash()) == null;
     wanted.forEach((extra, alias) -> {
       if (isNew.test(extra) && isNew.test(alias)) {
-        moves.useJobFormat();
-        moves.changes().addKey(extra);
-        moves.changes().addKey(alias);
+        turn.useJobFormat();
+        turn.changes().addKey(extra);
+        turn.changes().addKey(alias);
         sweepLater(createdAt);
       }
     });
@@ -90,9 +90,9 @@ public record ExtraAliases(ItemMoves moves) {
         sweepLater(record.createdAt());
         continue;
       }
-      moves.changes().removeKey(extra.hash());
+      turn.changes().removeKey(extra.hash());
       if (record != null) {
-        moves.changes().removeKey(alias);
+        turn.changes().removeKey(alias);
       }
       deleted++;
     }
@@ -105,14 +105,13 @@ public record ExtraAliases(ItemMoves moves) {
 
   /// Returns the jobs that have no row at their origin, no kept row and no location.
   private Set<ItemId> gone(List<ItemId> origins) {
-    if (!moves.memory().chains.locations.isDone()) {
+    if (!turn.memory().chains.locations.isDone()) {
       return Set.of();
     }
     Map<Long, ItemHead> unmoved =
-        moves.rows().heads(origins.stream().map(ItemId::position).toList());
+        turn.rows().heads(origins.stream().map(ItemId::position).toList());
     List<List<ItemHead>> kept =
-        moves
-            .rows()
+        turn.rows()
             .firsts(
                 origins.stream()
                     .map(origin -> ChainRows.kept(origin.position()))
@@ -129,21 +128,20 @@ public record ExtraAliases(ItemMoves moves) {
 
   private boolean hasLocation(String origin) {
     KeyHash start = LocationRecord.start(origin).hash();
-    return moves.rows().keysBetween(start, start.lastWithSameHigh(), LOCATIONS_MAX).stream()
+    return turn.rows().keysBetween(start, start.lastWithSameHigh(), LOCATIONS_MAX).stream()
         .anyMatch(key -> LocationRecord.isFor(origin, key));
   }
 
   private Map<KeyHash, KeyEntry> read(Stream<KeyHash> keys) {
     Set<KeyHash> hashes = keys.collect(Collectors.toSet());
-    return hashes.isEmpty() ? Map.of() : moves.rows().keysFrom(KeyEntry.KEPT, hashes);
+    return hashes.isEmpty() ? Map.of() : turn.rows().keysFrom(KeyEntry.KEPT, hashes);
   }
 
   private void sweepLater(long createdAt) {
-    long age = moves.now() + moves.memory().clockOffset - createdAt;
-    moves
-        .memory()
+    long age = turn.now() + turn.memory().clockOffset - createdAt;
+    turn.memory()
         .chains
         .extraAliases
-        .watch(moves.now() + Math.max(SWEEP_MICROS, age / AGE_PER_SWEEP));
+        .watch(turn.now() + Math.max(SWEEP_MICROS, age / AGE_PER_SWEEP));
   }
 }

@@ -3,7 +3,7 @@ package io.querator.queue.chain;
 import io.querator.queue.AddCommand;
 import io.querator.queue.ItemId;
 import io.querator.queue.turn.IncomingItems;
-import io.querator.queue.turn.ItemMoves;
+import io.querator.queue.turn.TurnContext;
 import io.querator.storage.catalog.FailureHandler;
 import io.querator.storage.item.ItemChain;
 import io.querator.storage.item.ItemContent;
@@ -18,11 +18,11 @@ import java.util.Optional;
 /// failed job. No transfer is involved, so each failure gets exactly one. See ADR 63.
 ///
 /// @param enqueueAt when the new jobs become available
-record HandlerJobs(ItemMoves moves, IncomingItems incoming, long enqueueAt) {
+record HandlerJobs(TurnContext turn, IncomingItems incoming, long enqueueAt) {
   /// Whether the job's kind decides if it gets a handler. A job that is deleted, or redriven to
   /// another queue, has not failed.
   boolean mayHandle(ItemChain chain, ItemChain.Ending ending) {
-    return !moves.settings().keeping().failureHandlers().isEmpty()
+    return !turn.settings().keeping().failureHandlers().isEmpty()
         && !ending.isCompleted()
         && !ending.equals(ItemChain.Ending.REMOVED)
         && chain.failedJob() == null;
@@ -32,8 +32,7 @@ record HandlerJobs(ItemMoves moves, IncomingItems incoming, long enqueueAt) {
   ///
   /// @param failed the row with which the job has failed
   Optional<ItemChain.Handler> add(ItemContent failed, String origin, ItemChain.FailedJob failure) {
-    return moves
-        .settings()
+    return turn.settings()
         .keeping()
         .failureHandler(failed.kind())
         .map(rule -> add(rule, failed, origin, failure));
@@ -41,7 +40,7 @@ record HandlerJobs(ItemMoves moves, IncomingItems incoming, long enqueueAt) {
 
   private ItemChain.Handler add(
       FailureHandler rule, ItemContent failed, String origin, ItemChain.FailedJob failure) {
-    String queue = moves.settings().queue();
+    String queue = turn.settings().queue();
     ItemFlow flow = ItemExtra.waitsWith(failed.extra());
     ItemExtra extra =
         ItemExtra.of(ItemExtra.decode(failed.extra()).headers())
@@ -49,11 +48,11 @@ record HandlerJobs(ItemMoves moves, IncomingItems incoming, long enqueueAt) {
             .with(ItemChain.handling(new ItemChain.Parent(queue, origin), failure));
     ItemContent content =
         new ItemContent(rule.handler(), failed.reference(), failed.encoding(), failed.payload());
-    moves.useLoopAndHandlerFormat();
-    moves.totals().produced++;
+    turn.useLoopAndHandlerFormat();
+    turn.totals().produced++;
     ItemHead added =
-        incoming.insert(new AddCommand.NewItem(content.with(extra), enqueueAt, null), moves.now());
+        incoming.insert(new AddCommand.NewItem(content.with(extra), enqueueAt, null), turn.now());
     return new ItemChain.Handler(
-        queue, ItemId.of(moves.memory().key(), added).toString(), rule.undoes());
+        queue, ItemId.of(turn.memory().key(), added).toString(), rule.undoes());
   }
 }

@@ -1,7 +1,7 @@
 package io.querator.queue.chain;
 
 import io.querator.queue.memory.PartitionMemory;
-import io.querator.queue.turn.ItemMoves;
+import io.querator.queue.turn.TurnContext;
 import io.querator.storage.item.ItemChain;
 import io.querator.storage.item.ItemExtra;
 import io.querator.storage.item.ItemHead;
@@ -10,7 +10,7 @@ import java.util.List;
 /// Releases the records that are attached to a job, in the commit in which its last row leaves the
 /// partition. That row is either its kept record, or an item that ends without one. Owned by the
 /// partition loop; lives for one turn.
-record JobRecordCleanup(ItemMoves moves) {
+record JobRecordCleanup(TurnContext turn) {
   /// The last row of a job, as it was stored.
   record LastRow(String origin, ItemHead head, ItemExtra extra) {}
 
@@ -21,8 +21,8 @@ record JobRecordCleanup(ItemMoves moves) {
 
   /// May block.
   void release(List<LastRow> rows) {
-    rows.forEach(moves.chain().aliases::release);
-    RetainedJobs retained = new RetainedJobs(moves);
+    rows.forEach(turn.chain().aliases::release);
+    RetainedJobs retained = new RetainedJobs(turn);
     rows.stream()
         .filter(row -> row.head().isKept() && row.extra().chain().handler() != null)
         .forEach(row -> retained.forget(row.head()));
@@ -31,7 +31,7 @@ record JobRecordCleanup(ItemMoves moves) {
         rows.stream().filter(row -> row.head().isKept() && isFailedHandler(row.extra().chain())));
     rows.stream().filter(row -> row.head().isKept()).forEach(this::removeTenantKey);
 
-    if (moves.memory().checkpoints.isInUse()) {
+    if (turn.memory().checkpoints.isInUse()) {
       discardCheckpoints(rows);
     }
   }
@@ -42,19 +42,17 @@ record JobRecordCleanup(ItemMoves moves) {
 
   private void removeTenantKey(LastRow kept) {
     ItemExtra extra = kept.extra();
-    moves
-        .memory()
+    turn.memory()
         .chains
         .tenants
-        .remove(kept.head(), extra.flow().tenant(), extra.chain().ending(), moves.changes());
+        .remove(kept.head(), extra.flow().tenant(), extra.chain().ending(), turn.changes());
   }
 
   private void discardCheckpoints(List<LastRow> rows) {
-    moves
-        .checkpoints()
+    turn.checkpoints()
         .discard(rows.stream().filter(row -> !row.head().isKept()).map(LastRow::origin).toList());
     rows.stream()
         .filter(row -> row.head().isKept() && row.extra().chain().hadCheckpoints())
-        .forEach(row -> moves.checkpoints().discardKept(row.origin(), row.head()));
+        .forEach(row -> turn.checkpoints().discardKept(row.origin(), row.head()));
   }
 }

@@ -2,7 +2,7 @@ package io.querator.queue.chain;
 
 import io.querator.queue.damage.Damage;
 import io.querator.queue.loop.NumberedKeys;
-import io.querator.queue.turn.ItemMoves;
+import io.querator.queue.turn.TurnContext;
 import io.querator.storage.item.ChainRows;
 import io.querator.storage.item.DueRange;
 import io.querator.storage.item.ItemHead;
@@ -30,31 +30,31 @@ final class JoinSweep {
   }
 
   /// Deletes one page of rows if that is due. Blocks in that case.
-  void step(ItemMoves moves) {
-    ChainMemory chains = moves.memory().chains;
-    if (moves.now() < nextStep(chains)) {
+  void step(TurnContext turn) {
+    ChainMemory chains = turn.memory().chains;
+    if (turn.now() < nextStep(chains)) {
       return;
     }
     List<KeyEntry> joins =
-        finished.first(JOINS_MAX, moves.rows()).stream().filter(FinishedJoinRecord::is).toList();
+        finished.first(JOINS_MAX, turn.rows()).stream().filter(FinishedJoinRecord::is).toList();
     List<DueRange> ranges =
         joins.stream()
             .map(key -> ChainRows.partResults(FinishedJoinRecord.decode(key).join(), 0))
             .toList();
-    Damage damage = moves.memory().damage;
+    Damage damage = turn.memory().damage;
     int each =
-        damage.size() + Math.max(2, moves.memory().limits.chunkItems() / Math.max(1, joins.size()));
-    List<List<ItemHead>> pages = moves.rows().firsts(ranges, each);
+        damage.size() + Math.max(2, turn.memory().limits.chunkItems() / Math.max(1, joins.size()));
+    List<List<ItemHead>> pages = turn.rows().firsts(ranges, each);
     for (int i = 0; i < joins.size(); i++) {
       pages.get(i).stream()
           .filter(row -> !damage.has(row.position()))
-          .forEach(moves.changes()::remove);
+          .forEach(turn.changes()::remove);
       if (pages.get(i).size() < each) {
-        moves.changes().removeKey(joins.get(i).hash());
+        turn.changes().removeKey(joins.get(i).hash());
         chains.finishedJoins--;
       }
     }
     notBefore =
-        joins.isEmpty() || chains.finishedJoins == 0 ? moves.now() + PAUSE_MICROS : Long.MIN_VALUE;
+        joins.isEmpty() || chains.finishedJoins == 0 ? turn.now() + PAUSE_MICROS : Long.MIN_VALUE;
   }
 }

@@ -2,8 +2,8 @@ package io.querator.queue.chain;
 
 import static java.util.Objects.requireNonNull;
 
-import io.querator.queue.turn.ItemMoves;
 import io.querator.queue.turn.TurnChanges;
+import io.querator.queue.turn.TurnContext;
 import io.querator.storage.item.ItemChain;
 import io.querator.storage.item.ItemExtra;
 import io.querator.storage.item.StoredItem;
@@ -74,17 +74,16 @@ final class Joins {
   }
 
   /// Deletes a join that was prefetched, and leaves its results to the [JoinSweep].
-  void finish(KeyHash hash, ItemMoves moves) {
+  void finish(KeyHash hash, TurnContext turn) {
     changed.add(hash);
     JoinRecord join = current.remove(hash);
     if (join != null && join.ended() > 0) {
-      moves
-          .memory()
+      turn.memory()
           .chains
           .joinSweep
           .finished
-          .add(new FinishedJoinRecord(join.number()).encode(), moves.changes());
-      moves.memory().chains.finishedJoins++;
+          .add(new FinishedJoinRecord(join.number()).encode(), turn.changes());
+      turn.memory().chains.finishedJoins++;
     }
   }
 

@@ -3,7 +3,7 @@ package io.querator.queue.chain;
 import static java.util.Objects.requireNonNull;
 
 import io.querator.queue.ItemId;
-import io.querator.queue.turn.ItemMoves;
+import io.querator.queue.turn.TurnContext;
 import io.querator.storage.item.ChainRows;
 import io.querator.storage.item.Due;
 import io.querator.storage.item.DueRange;
@@ -28,7 +28,7 @@ final class KeptDeaths {
   /// Bounds the memory, because a row can have a result of 64 KiB.
   private static final int EXTRAS_MAX = 50;
 
-  private final ItemMoves moves;
+  private final TurnContext turn;
   private final Map<String, List<Row>> byOrigin = new HashMap<>();
 
   /// @param diedAt see [JobHistory#diedAt]
@@ -39,14 +39,14 @@ final class KeptDeaths {
       ItemChain.@Nullable Split split,
       ItemChain.@Nullable Handler handler) {}
 
-  KeptDeaths(ItemMoves moves) {
-    this.moves = moves;
+  KeptDeaths(TurnContext turn) {
+    this.turn = turn;
   }
 
   /// Reads the records of these jobs, and forgets all others. Blocks if there are kept rows.
   void read(Stream<String> origins) {
     byOrigin.clear();
-    if (!moves.memory().chains.hasKeptItems()) {
+    if (!turn.memory().chains.hasKeptItems()) {
       return;
     }
     origins.forEach(origin -> byOrigin.put(origin, new ArrayList<>()));
@@ -58,7 +58,7 @@ final class KeptDeaths {
             .map(dueAt -> new DueRange(new Due(dueAt, Long.MIN_VALUE), dueAt))
             .toList();
     while (!ranges.isEmpty()) {
-      List<List<ItemHead>> pages = moves.rows().firsts(ranges, ROWS_EACH);
+      List<List<ItemHead>> pages = turn.rows().firsts(ranges, ROWS_EACH);
       pages.stream()
           .flatMap(List::stream)
           .gather(Gatherers.windowFixed(EXTRAS_MAX))
@@ -74,13 +74,13 @@ final class KeptDeaths {
 
   private void add(List<ItemHead> heads) {
     Map<Long, ItemExtra> extras =
-        moves.chain().extras(heads.stream().map(ItemHead::position).toList());
+        turn.chain().extras(heads.stream().map(ItemHead::position).toList());
     for (ItemHead head : heads) {
       ItemExtra extra = requireNonNull(extras.get(head.position()));
       ItemChain chain = extra.chain();
       List<Row> rows = byOrigin.get(extra.origin());
       if (rows != null && chain.ending() != null && !chain.ending().isCompleted()) {
-        long diedAt = new JobHistory(chain).diedAt(moves.memory().key());
+        long diedAt = new JobHistory(chain).diedAt(turn.memory().key());
         rows.add(new Row(head, chain.ending().reason(), diedAt, chain.split(), chain.handler()));
       }
     }
@@ -90,7 +90,7 @@ final class KeptDeaths {
   /// version 0.3.0 has redriven it.
   List<Row> of(String origin) {
     return byOrigin.getOrDefault(origin, List.of()).stream()
-        .filter(row -> !moves.changes().takes(row.head().position()))
+        .filter(row -> !turn.changes().takes(row.head().position()))
         .toList();
   }
 }

@@ -1,6 +1,6 @@
 package io.querator.queue.chain;
 
-import io.querator.queue.turn.ItemMoves;
+import io.querator.queue.turn.TurnContext;
 import io.querator.storage.item.ItemHead;
 import io.querator.storage.state.KeyEntry;
 import io.querator.storage.state.KeyHash;
@@ -41,12 +41,12 @@ final class KeptJoins {
   }
 
   /// Must be called after the turn's commands. Blocks if kept rows were deleted.
-  void release(ItemMoves moves, Joins joins) {
-    ChainMemory chains = moves.memory().chains;
+  void release(TurnContext turn, Joins joins) {
+    ChainMemory chains = turn.memory().chains;
     long first = firstKept(chains);
     if (isDue(chains)) {
       List<KeyEntry> expired =
-          moves
+          turn
               .rows()
               .keysBetween(
                   KeyKind.KEPT_JOIN.numbered(Math.max(0, sweptBelow - 1)),
@@ -55,27 +55,27 @@ final class KeptJoins {
               .stream()
               .filter(KeptJoinRecord::is)
               .toList();
-      release(expired, moves, joins);
+      release(expired, turn, joins);
       sweptBelow = expired.size() < PAGE ? first : expired.getLast().hash().low() + 1;
     }
     deleted.removeIf(hash -> hash.low() < first);
     if (!deleted.isEmpty()) {
-      release(moves.rows().keysFrom(KeyEntry.KEPT, Set.copyOf(deleted)).values(), moves, joins);
+      release(turn.rows().keysFrom(KeyEntry.KEPT, Set.copyOf(deleted)).values(), turn, joins);
       deleted.clear();
     }
   }
 
-  private static void release(Collection<KeyEntry> keys, ItemMoves moves, Joins joins) {
+  private static void release(Collection<KeyEntry> keys, TurnContext turn, Joins joins) {
     // If this turn has already removed a record, it has resumed the job.
     List<KeptJoinRecord> records =
         keys.stream()
-            .filter(key -> !moves.changes().removes(key.hash()))
+            .filter(key -> !turn.changes().removes(key.hash()))
             .map(KeptJoinRecord::decode)
             .toList();
     joins.prefetch(records.stream().map(KeptJoinRecord::join));
     for (KeptJoinRecord record : records) {
-      moves.changes().removeKey(KeptJoinRecord.hash(record.position()));
-      joins.finish(record.join(), moves);
+      turn.changes().removeKey(KeptJoinRecord.hash(record.position()));
+      joins.finish(record.join(), turn);
     }
   }
 }

@@ -1,7 +1,7 @@
 package io.querator.queue.chain;
 
 import io.querator.queue.budget.MemoryPool;
-import io.querator.queue.turn.ItemMoves;
+import io.querator.queue.turn.TurnContext;
 import io.querator.storage.item.Heads;
 import io.querator.storage.item.ItemExtra;
 import io.querator.storage.item.ItemHead;
@@ -32,17 +32,17 @@ final class KeptPages {
   /// The size of the copies that the turn has written.
   long copiedBytes;
 
-  private final ItemMoves moves;
+  private final TurnContext turn;
   private final ChainReader reader;
   private @Nullable PositionRange range;
   private List<StoredItem> rows = List.of();
   private final Map<Long, ItemExtra> extras = new HashMap<>();
   private long reserved;
 
-  KeptPages(ItemMoves moves, ChainReader reader) {
-    this.moves = moves;
+  KeptPages(TurnContext turn, ChainReader reader) {
+    this.turn = turn;
     this.reader = reader;
-    chains = moves.memory().chains;
+    chains = turn.memory().chains;
   }
 
   /// Returns the first rows after the position number `after`, up to and including `last`.
@@ -54,8 +54,7 @@ final class KeptPages {
 
   /// Returns the positions of the damaged kept rows that [#between] leaves out.
   List<Long> damagedBetween(long after, long last) {
-    return moves
-        .memory()
+    return turn.memory()
         .damage
         .heads()
         .filter(ItemHead::isKept)
@@ -93,22 +92,22 @@ final class KeptPages {
     long guess =
         Math.min(
             SMALL_PAGE_BYTES, Math.min(ITEMS, wanted.to() - wanted.from() + 1) * SMALL_ITEM_BYTES);
-    reserved = moves.budget().tryReserve(MemoryPool.costOf(guess)) ? MemoryPool.costOf(guess) : 0;
+    reserved = turn.budget().tryReserve(MemoryPool.costOf(guess)) ? MemoryPool.costOf(guess) : 0;
     PageLimit limit = new PageLimit(ITEMS, guess, reserved == 0 ? 0 : SMALL_ITEM_BYTES);
     List<StoredItem> found = reader.store().items(reader.opened(), wanted, limit);
     List<ItemHead> page =
         Heads.first(
             found.stream().map(StoredItem::head).toList(),
-            Math.min(BYTES, moves.changes().movableBytes()));
+            Math.min(BYTES, turn.changes().movableBytes()));
     resize(MemoryPool.costOf(page));
-    return moves.rows().withContents(found.subList(0, page.size()));
+    return turn.rows().withContents(found.subList(0, page.size()));
   }
 
   private void resize(long bytes) {
     if (bytes > reserved) {
-      moves.budget().reserve(bytes - reserved);
+      turn.budget().reserve(bytes - reserved);
     } else {
-      moves.budget().release(reserved - bytes);
+      turn.budget().release(reserved - bytes);
     }
     reserved = bytes;
   }

@@ -2,7 +2,7 @@ package io.querator.queue.chain;
 
 import io.querator.queue.QueueSettings;
 import io.querator.queue.memory.PartitionMemory;
-import io.querator.queue.turn.ItemMoves;
+import io.querator.queue.turn.TurnContext;
 import io.querator.storage.Micros;
 import io.querator.storage.item.Heads;
 import io.querator.storage.item.ItemHead;
@@ -47,32 +47,32 @@ final class KeptSweep {
   }
 
   /// Deletes one page of rows if that is due. Blocks in that case.
-  void step(ItemMoves moves, ChainReader reader) {
-    PartitionMemory memory = moves.memory();
+  void step(TurnContext turn, ChainReader reader) {
+    PartitionMemory memory = turn.memory();
     ChainMemory chains = memory.chains;
-    if (moves.now() < nextStep(memory, moves.settings())
+    if (turn.now() < nextStep(memory, turn.settings())
         || chains.subscriptions.hasRepairedRows(memory.damage)) {
       return;
     }
-    long expiredBy = memory.clock.hold().expiredBy(moves.now());
-    long endedBy = expiredBy + memory.clockOffset - Micros.of(moves.settings().keeping().keep());
+    long expiredBy = memory.clock.hold().expiredBy(turn.now());
+    long endedBy = expiredBy + memory.clockOffset - Micros.of(turn.settings().keeping().keep());
     PositionRange range =
         new PositionRange(Position.notReady(chains.keptFrom), Position.notReady(chains.lastKept));
     int max = Math.min(pageRows, memory.limits.chunkItems());
-    List<ItemHead> page = moves.rows().heads(range, max);
+    List<ItemHead> page = turn.rows().heads(range, max);
     List<ItemHead> due =
         page.stream().takeWhile(row -> !row.isKept() || row.placedAt() <= endedBy).toList();
-    List<ItemHead> old = Heads.first(due, moves.changes().deletableBytes());
+    List<ItemHead> old = Heads.first(due, turn.changes().deletableBytes());
     boolean more = old.size() == max || old.size() < due.size();
     pageRows = Math.max(PAGE_ROWS_MIN, 2 * old.size());
     if (!old.isEmpty()) {
       long last = Position.number(old.getLast().position());
-      long passed = chains.subscriptions.skipUpTo(last, moves, reader);
-      Set<Long> retained = new RetainedJobs(moves).among(old);
+      long passed = chains.subscriptions.skipUpTo(last, turn, reader);
+      Set<Long> retained = new RetainedJobs(turn).among(old);
       old.stream()
           .filter(row -> row.isKept() && Position.number(row.position()) <= passed)
           .filter(row -> !retained.contains(row.position()))
-          .forEach(moves.chain()::deleteKept);
+          .forEach(turn.chain()::deleteKept);
       chains.keptFrom = Math.max(chains.keptFrom, passed + 1);
       more |= passed < last;
     }
@@ -82,7 +82,7 @@ final class KeptSweep {
       chains.keptFrom =
           Math.max(chains.keptFrom, chains.lastKept + 1); // Any row that is left is retained.
     }
-    notBefore = more ? Long.MIN_VALUE : moves.now() + pauseAfter(page);
+    notBefore = more ? Long.MIN_VALUE : turn.now() + pauseAfter(page);
   }
 
   private static long pauseAfter(List<ItemHead> page) {

@@ -1,7 +1,7 @@
 package io.querator.queue.chain;
 
-import io.querator.queue.turn.ItemMoves;
 import io.querator.queue.turn.RowCursor;
+import io.querator.queue.turn.TurnContext;
 import io.querator.storage.PartitionStore;
 import io.querator.storage.item.ItemHead;
 import io.querator.storage.state.KeyEntry;
@@ -58,26 +58,25 @@ final class LocationBackfill {
 
   /// Reads the next page if that is due. This must precede [DepartureEffects], which deletes the
   /// locations of the rows that move in this turn.
-  void step(PartitionStore store, ItemMoves moves) {
-    while (cursor != null && notBefore <= moves.now()) {
-      List<ItemHead> page = cursor.read(store, moves.memory().opened(), PAGE_ROWS);
-      addLocations(page.stream().filter(cursor::covers).toList(), moves);
+  void step(PartitionStore store, TurnContext turn) {
+    while (cursor != null && notBefore <= turn.now()) {
+      List<ItemHead> page = cursor.read(store, turn.memory().opened(), PAGE_ROWS);
+      addLocations(page.stream().filter(cursor::covers).toList(), turn);
       if (!cursor.advance(page, PAGE_ROWS)) {
         load(FIRST_NUMBER);
       } else if (page.size() == PAGE_ROWS) {
-        notBefore = moves.now() + PAUSE_MICROS;
+        notBefore = turn.now() + PAUSE_MICROS;
       }
     }
   }
 
-  private static void addLocations(List<ItemHead> page, ItemMoves moves) {
+  private static void addLocations(List<ItemHead> page, TurnContext turn) {
     List<ItemHead> items =
         page.stream()
-            .filter(row -> moves.rows().waits(row) || moves.memory().leases.holds(row.position()))
+            .filter(row -> turn.rows().waits(row) || turn.memory().leases.holds(row.position()))
             .toList();
     Map<KeyHash, KeyEntry> missing = new HashMap<>();
-    moves
-        .chain()
+    turn.chain()
         .withExtras(
             items,
             (row, extra) -> {
@@ -88,8 +87,8 @@ final class LocationBackfill {
               }
             });
     if (!missing.isEmpty()) {
-      missing.keySet().removeAll(moves.rows().keysFrom(KeyEntry.KEPT, missing.keySet()).keySet());
-      missing.values().forEach(moves.changes()::addKey);
+      missing.keySet().removeAll(turn.rows().keysFrom(KeyEntry.KEPT, missing.keySet()).keySet());
+      missing.values().forEach(turn.changes()::addKey);
     }
   }
 }

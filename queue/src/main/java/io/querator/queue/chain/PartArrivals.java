@@ -1,6 +1,6 @@
 package io.querator.queue.chain;
 
-import io.querator.queue.turn.ItemMoves;
+import io.querator.queue.turn.TurnContext;
 import io.querator.storage.item.ChainRows;
 import io.querator.storage.item.Due;
 import io.querator.storage.item.DueRange;
@@ -18,20 +18,19 @@ import java.util.stream.Collectors;
 /// Adds the reports about ended parts to their joins. Owned by the partition loop; lives for one
 /// turn.
 
-record PartArrivals(ItemMoves moves, Joins joins) {
+record PartArrivals(TurnContext turn, Joins joins) {
   /// Stores the reports whose items are still waiting, and drops the others. Blocks.
   ///
   /// @return the items whose last part has ended
   List<ItemHead> add(List<PartReport> reports) {
     joins.prefetch(reports.stream().map(joins::hashOf));
     Map<Long, ItemHead> heads =
-        moves
-            .rows()
+        turn.rows()
             .heads(
                 reports.stream()
                     .map(PartReport::join)
                     .distinct()
-                    .filter(at -> !moves.changes().writes(at))
+                    .filter(at -> !turn.changes().writes(at))
                     .toList());
     Set<Long> results = storedResults(reports);
     List<ItemHead> complete = new ArrayList<>();
@@ -42,7 +41,7 @@ record PartArrivals(ItemMoves moves, Joins joins) {
       if (before == null
           || before.ended() == before.total()
           || head == null
-          || !moves.rows().isDelayed(head)) {
+          || !turn.rows().isDelayed(head)) {
         continue;
       }
       long dueAt = ChainRows.partResult(before.number(), report.part());
@@ -52,8 +51,8 @@ record PartArrivals(ItemMoves moves, Joins joins) {
       JoinRecord after = before.plus(report.ending().isCompleted());
       joins.put(hash, after);
 
-      new ChainWriter(moves).insert(dueAt, report.encode(), moves.now(), ChainWriter.NO_EXPIRY, 0);
-      moves.memory().chains.watches.changed(head.position());
+      new ChainWriter(turn).insert(dueAt, report.encode(), turn.now(), ChainWriter.NO_EXPIRY, 0);
+      turn.memory().chains.watches.changed(head.position());
       if (after.ended() == after.total()) {
         complete.add(head);
       }
@@ -73,7 +72,7 @@ record PartArrivals(ItemMoves moves, Joins joins) {
         ranges.add(new DueRange(new Due(dueAt, Long.MIN_VALUE), dueAt));
       }
     }
-    return moves.rows().firsts(ranges, 1).stream()
+    return turn.rows().firsts(ranges, 1).stream()
         .flatMap(List::stream)
         .map(row -> row.due().dueAt())
         .collect(Collectors.toCollection(HashSet::new));

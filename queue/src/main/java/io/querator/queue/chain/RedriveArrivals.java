@@ -4,7 +4,7 @@ import io.querator.queue.ItemId;
 import io.querator.queue.transfer.TransferItem;
 import io.querator.queue.transfer.TransferTargets;
 import io.querator.queue.turn.IncomingItems;
-import io.querator.queue.turn.ItemMoves;
+import io.querator.queue.turn.TurnContext;
 import io.querator.storage.PartitionKey;
 import io.querator.storage.item.ItemChain;
 import io.querator.storage.item.ItemExtra;
@@ -28,18 +28,18 @@ import org.jspecify.annotations.Nullable;
 /// parts and its checkpoints exist exactly as long as that kept record, so the job is accepted only
 /// if the record is still here. See ADR 59.
 public final class RedriveArrivals {
-  private final ItemMoves moves;
+  private final TurnContext turn;
   private final IncomingItems incoming;
   private final TransferTargets targets;
   private final PartitionKey here;
   private final KeptDeaths deaths;
 
-  public RedriveArrivals(ItemMoves moves, IncomingItems incoming, TransferTargets targets) {
-    this.moves = moves;
+  public RedriveArrivals(TurnContext turn, IncomingItems incoming, TransferTargets targets) {
+    this.turn = turn;
     this.incoming = incoming;
     this.targets = targets;
-    here = moves.memory().key();
-    deaths = new KeptDeaths(moves);
+    here = turn.memory().key();
+    deaths = new KeptDeaths(turn);
   }
 
   /// Returns the partition to which a redrive should return a job: the one in which the job last
@@ -65,14 +65,14 @@ public final class RedriveArrivals {
   public boolean accepts(TransferItem item) {
     ItemExtra job = ItemExtra.decode(item.content().extra());
     return !job.chain().hasProgress()
-        || (moves.settings().keeping().keeps()
+        || (turn.settings().keeping().keeps()
             && deaths.of(job.origin()).stream().anyMatch(kept -> hasProgress(kept, job.chain())));
   }
 
   private boolean hasProgress(KeptDeaths.Row kept, ItemChain job) {
     JobHistory history = new JobHistory(job);
     return job.hasProgress()
-        && !moves.memory().chains.isPastKeep(kept.head())
+        && !turn.memory().chains.isPastKeep(kept.head())
         && history.hasDiedIn(here)
         && history.diedAt(here) == kept.diedAt()
         && Objects.equals(job.split(), kept.split());
@@ -85,14 +85,14 @@ public final class RedriveArrivals {
     ItemExtra job = ItemExtra.decode(item.content().extra());
     ItemChain chain = job.chain();
     if (chain.part() != null) {
-      moves.memory().chains.use();
+      turn.memory().chains.use();
     }
-    if (!moves.settings().keeping().keeps() && chain.events().isEmpty()) {
+    if (!turn.settings().keeping().keeps() && chain.events().isEmpty()) {
       return incoming.addTransferred(item);
     }
     ItemChain after =
         new JobHistory(withDeath(chain.resumed(), deaths.of(job.origin())))
-            .redriven(moves.now(), chain.hasProgress());
+            .redriven(turn.now(), chain.hasProgress());
     ItemHead added =
         incoming.addTransferred(
             new TransferItem(item.sourceId(), item.content().with(job.with(after))));
@@ -110,35 +110,34 @@ public final class RedriveArrivals {
       return chain;
     }
     KeptDeaths.Row last = records.getLast();
-    return history.died(last.head().placedAt() - moves.memory().clockOffset, last.reason(), here);
+    return history.died(last.head().placedAt() - turn.memory().clockOffset, last.reason(), here);
   }
 
   private void replace(KeptDeaths.Row kept, ItemExtra job) {
-    new ChainWriter(moves).removeKept(kept.head());
+    new ChainWriter(turn).removeKept(kept.head());
     if (kept.handler() != null) {
-      new RetainedJobs(moves).forget(kept.head());
+      new RetainedJobs(turn).forget(kept.head());
     }
-    moves
-        .memory()
+    turn.memory()
         .chains
         .tenants
         .remove(
             kept.head(),
             job.flow().tenant(),
             ItemChain.Ending.failed(kept.reason()),
-            moves.changes());
+            turn.changes());
     if (hasProgress(kept, job.chain())) {
-      moves.useJobFormat();
+      turn.useJobFormat();
       // The join belongs to the running job again, so it must not be deleted with the kept row.
-      moves.changes().removeKey(KeptJoinRecord.hash(kept.head().position()));
+      turn.changes().removeKey(KeptJoinRecord.hash(kept.head().position()));
     }
   }
 
   private void notifyFormerPartition(ItemExtra job) {
-    if (!moves.settings().keeping().keeps()) {
+    if (!turn.settings().keeping().keeps()) {
       return;
     }
-    String queue = moves.settings().queue();
+    String queue = turn.settings().queue();
     partitionOf(
             job,
             key ->
@@ -148,7 +147,7 @@ public final class RedriveArrivals {
         .ifPresent(former -> {
           RedriveNotice notice =
               new RedriveNotice(job.origin(), new JobHistory(job.chain()).diedAt(former));
-          new ChainWriter(moves).report(queue, former.bits(), notice.encode());
+          new ChainWriter(turn).report(queue, former.bits(), notice.encode());
         });
   }
 
@@ -158,7 +157,7 @@ public final class RedriveArrivals {
     for (RedriveNotice notice : notices) {
       deaths.of(notice.origin()).stream()
           .filter(kept -> kept.diedAt() <= notice.diedAt())
-          .forEach(kept -> moves.chain().deleteKept(kept.head()));
+          .forEach(kept -> turn.chain().deleteKept(kept.head()));
     }
   }
 }

@@ -2,7 +2,7 @@ package io.querator.queue.chain;
 
 import static java.util.Objects.requireNonNull;
 
-import io.querator.queue.turn.ItemMoves;
+import io.querator.queue.turn.TurnContext;
 import io.querator.storage.item.ItemHead;
 import io.querator.storage.item.Position;
 import io.querator.storage.state.KeyEntry;
@@ -21,22 +21,22 @@ import java.util.stream.Stream;
 /// The [KeptSweep] passes over a kept row that has a [RetainedJobRecord]. Such a row is therefore
 /// deleted here, as soon as the handler's job has ended. If that job goes to the dead-letter queue,
 /// the row stays for as long as the job can be resumed.
-record RetainedJobs(ItemMoves moves) {
+record RetainedJobs(TurnContext turn) {
   /// Bounds the jobs whose records are in memory at a time.
   private static final int PAGE_JOBS = 250;
 
   void retain(long position) {
-    moves.changes().addKey(new RetainedJobRecord(position).encode());
+    turn.changes().addKey(new RetainedJobRecord(position).encode());
   }
 
   /// Stops retaining a row, which may not be retained.
   void forget(ItemHead kept) {
-    moves.changes().removeKey(new RetainedJobRecord(kept.position()).hash());
+    turn.changes().removeKey(new RetainedJobRecord(kept.position()).hash());
   }
 
   /// Returns the positions of the retained rows among consecutive `rows`. May block.
   Set<Long> among(List<ItemHead> rows) {
-    if (!moves.memory().checkpoints.usesLoopAndHandlerFormat()) {
+    if (!turn.memory().checkpoints.usesLoopAndHandlerFormat()) {
       return Set.of();
     }
     KeyHash after = KeyKind.RETAINED_JOB.numbered(Position.number(rows.getFirst().position()) - 1);
@@ -44,7 +44,7 @@ record RetainedJobs(ItemMoves moves) {
     Set<Long> retained = new HashSet<>();
     List<KeyEntry> page;
     do {
-      page = moves.rows().keysBetween(after, last, PAGE_JOBS);
+      page = turn.rows().keysBetween(after, last, PAGE_JOBS);
       page.stream()
           .filter(RetainedJobRecord::is)
           .forEach(key -> retained.add(RetainedJobRecord.decode(key).position()));
@@ -59,7 +59,7 @@ record RetainedJobs(ItemMoves moves) {
   }
 
   private void release(List<JobRecordCleanup.LastRow> handlers) {
-    KeptDeaths deaths = new KeptDeaths(moves);
+    KeptDeaths deaths = new KeptDeaths(turn);
     deaths.read(handlers.stream().map(RetainedJobs::failedOrigin));
     for (JobRecordCleanup.LastRow handler : handlers) {
       deaths.of(failedOrigin(handler)).stream()
@@ -70,8 +70,8 @@ record RetainedJobs(ItemMoves moves) {
   }
 
   private void release(ItemHead kept) {
-    if (moves.memory().chains.isPastKeep(kept)) {
-      moves.chain().deleteKept(kept);
+    if (turn.memory().chains.isPastKeep(kept)) {
+      turn.chain().deleteKept(kept);
     } else {
       forget(kept);
     }

@@ -8,8 +8,8 @@ import io.querator.queue.QueueSettings;
 import io.querator.queue.damage.Damage;
 import io.querator.queue.memory.PartitionMemory;
 import io.querator.queue.transfer.TransferTargets;
-import io.querator.queue.turn.ItemMoves;
 import io.querator.queue.turn.TurnChanges;
+import io.querator.queue.turn.TurnContext;
 import io.querator.storage.Micros;
 import io.querator.storage.OpenResult.Opened;
 import io.querator.storage.PartitionKey;
@@ -221,63 +221,63 @@ final class Subscriptions {
 
   /// Creates and deletes cursors as the queue's definition says, and copies the next pages. May
   /// block.
-  void step(ItemMoves moves, ChainReader reader, TransferTargets targets) {
-    List<Subscription> subscriptions = moves.settings().keeping().subscriptions();
+  void step(TurnContext turn, ChainReader reader, TransferTargets targets) {
+    List<Subscription> subscriptions = turn.settings().keeping().subscriptions();
     if (subscriptions.isEmpty() && cursors.isEmpty()) {
       return;
     }
-    if (!moves.memory().damage.hasRebuiltSummary()) {
-      removeOthers(subscriptions, moves.changes());
+    if (!turn.memory().damage.hasRebuiltSummary()) {
+      removeOthers(subscriptions, turn.changes());
     }
-    Set<Long> duePages = duePages(moves);
-    KeptPages pages = new KeptPages(moves, reader);
+    Set<Long> duePages = duePages(turn);
+    KeptPages pages = new KeptPages(turn, reader);
     for (Subscription subscription : subscriptions) {
-      if (moves.memory().damage.holds(subscription)) {
+      if (turn.memory().damage.holds(subscription)) {
         continue;
       }
       Cursor known = cursors.get(subscription.id());
       SubscriptionCursor before = known == null ? null : known.record();
-      Cursor cursor = known == null ? start(subscription, moves) : known;
-      applyEnd(subscription, cursor, moves);
-      copyRepaired(subscription, cursor, pages, moves, targets);
-      if (cursor.after < moves.memory().chains.lastKept
+      Cursor cursor = known == null ? start(subscription, turn) : known;
+      applyEnd(subscription, cursor, turn);
+      copyRepaired(subscription, cursor, pages, turn, targets);
+      if (cursor.after < turn.memory().chains.lastKept
           && cursor.behindSince == 0
           && !cursor.ended) {
-        cursor.behindSince = moves.now() + moves.memory().clockOffset;
+        cursor.behindSince = turn.now() + turn.memory().clockOffset;
       }
       boolean sharesPage =
           duePages.contains(cursor.after)
               && cursor.earlierPending == 0
-              && cursor.isAwake(moves.now());
-      if ((sharesPage || nextStep(subscription, cursor, moves.memory()) <= moves.now())
+              && cursor.isAwake(turn.now());
+      if ((sharesPage || nextStep(subscription, cursor, turn.memory()) <= turn.now())
           && pages.copiedBytes < TURN_BYTES) {
-        copy(subscription, cursor, pages, moves, targets);
+        copy(subscription, cursor, pages, turn, targets);
       }
       if (!cursor.record().equals(before)) {
-        moves.changes().putState(cursor.record().encode());
+        turn.changes().putState(cursor.record().encode());
       }
     }
   }
 
   /// Lets a cursor that has ended continue if the subscription now ends later.
-  private static void applyEnd(Subscription subscription, Cursor cursor, ItemMoves moves) {
+  private static void applyEnd(Subscription subscription, Cursor cursor, TurnContext turn) {
     if (cursor.ended && cursor.until != null) {
       cursor.ended = subscription.isOver(cursor.until);
-    } else if (cursor.ended && moves.memory().chains.kept > 0) {
+    } else if (cursor.ended && turn.memory().chains.kept > 0) {
       // Versions before 0.5.0 left the cursor after its last page, including the rows beyond
       // `until`.
-      cursor.after = Math.min(cursor.after, firstEndedFrom(until(subscription), moves) - 1);
+      cursor.after = Math.min(cursor.after, firstEndedFrom(until(subscription), turn) - 1);
     }
     cursor.until = subscription.until();
     cursor.ended &= cursor.until != null;
   }
 
   /// Returns the places of the cursors that are ready for their next page.
-  private Set<Long> duePages(ItemMoves moves) {
+  private Set<Long> duePages(TurnContext turn) {
     return cursors.values().stream()
-        .filter(cursor -> cursor.pending == 0 && cursor.isAwake(moves.now()))
+        .filter(cursor -> cursor.pending == 0 && cursor.isAwake(turn.now()))
         .map(cursor -> cursor.after)
-        .filter(after -> after < moves.memory().chains.lastKept)
+        .filter(after -> after < turn.memory().chains.lastKept)
         .collect(Collectors.toSet());
   }
 
@@ -290,12 +290,12 @@ final class Subscriptions {
   }
 
   /// Creates a cursor before the first row that has ended at or after `since`, or after all rows.
-  private Cursor start(Subscription subscription, ItemMoves moves) {
-    ChainMemory chains = moves.memory().chains;
+  private Cursor start(Subscription subscription, TurnContext turn) {
+    ChainMemory chains = turn.memory().chains;
     long after =
         subscription.since() == null || chains.kept == 0
             ? chains.lastKept
-            : firstEndedFrom(Micros.of(subscription.since()), moves) - 1;
+            : firstEndedFrom(Micros.of(subscription.since()), turn) - 1;
     Cursor cursor =
         new Cursor(
             new SubscriptionCursor(
@@ -305,14 +305,13 @@ final class Subscriptions {
   }
 
   /// Returns the position number that separates the rows that ended before `since` from the others.
-  private static long firstEndedFrom(long since, ItemMoves moves) {
-    long high = moves.memory().chains.lastKept + 1;
-    long low = moves.memory().chains.keptFrom;
+  private static long firstEndedFrom(long since, TurnContext turn) {
+    long high = turn.memory().chains.lastKept + 1;
+    long low = turn.memory().chains.keptFrom;
     while (low < high) {
       long middle = (low + high) >>> 1;
       List<ItemHead> first =
-          moves
-              .rows()
+          turn.rows()
               .heads(new PositionRange(Position.notReady(middle), Position.notReady(high - 1)), 1);
       if (first.isEmpty() || first.getFirst().placedAt() >= since) {
         high = middle;
@@ -327,24 +326,24 @@ final class Subscriptions {
       Subscription subscription,
       Cursor cursor,
       KeptPages pages,
-      ItemMoves moves,
+      TurnContext turn,
       TransferTargets targets) {
-    long lastKept = moves.memory().chains.lastKept;
+    long lastKept = turn.memory().chains.lastKept;
     if (cursor.after < lastKept) {
       int partition =
           targets.partitionForCopies(subscription.to(), new PartitionKey(subscription.anchor()));
       if (partition < 0) {
-        cursor.retryAt = moves.now() + RETRY_MICROS;
+        cursor.retryAt = turn.now() + RETRY_MICROS;
         return;
       }
       cursor.timer.progressed();
       cursor.earlierPending = cursor.pending;
       for (StoredItem row : advance(subscription, cursor, pages, lastKept)) {
-        writeCopy(row, sendOf(subscription, partition), cursor, pages, moves);
+        writeCopy(row, sendOf(subscription, partition), cursor, pages, turn);
       }
     }
     cursor.ended |=
-        cursor.after >= lastKept && moves.now() + moves.memory().clockOffset >= until(subscription);
+        cursor.after >= lastKept && turn.now() + turn.memory().clockOffset >= until(subscription);
   }
 
   /// Copies one row that was damaged when the cursor passed it. The copy is written even if the
@@ -353,9 +352,9 @@ final class Subscriptions {
       Subscription subscription,
       Cursor cursor,
       KeptPages pages,
-      ItemMoves moves,
+      TurnContext turn,
       TransferTargets targets) {
-    Optional<Long> repaired = cursor.repaired(moves.memory().damage);
+    Optional<Long> repaired = cursor.repaired(turn.memory().damage);
     if (repaired.isEmpty() || pages.copiedBytes >= TURN_BYTES) {
       return;
     }
@@ -364,7 +363,7 @@ final class Subscriptions {
       if (row.head().placedAt() < until(subscription) && selects(subscription, row, pages)) {
         int partition =
             targets.partitionForCopies(subscription.to(), new PartitionKey(subscription.anchor()));
-        writeCopy(row, sendOf(subscription, Math.max(0, partition)), cursor, pages, moves);
+        writeCopy(row, sendOf(subscription, Math.max(0, partition)), cursor, pages, turn);
       }
     }
   }
@@ -374,15 +373,15 @@ final class Subscriptions {
   }
 
   private static void writeCopy(
-      StoredItem row, ItemChain.Send send, Cursor cursor, KeptPages pages, ItemMoves moves) {
-    ItemContent copy = copyOf(row, pages.extra(row), moves.settings().queue(), send);
+      StoredItem row, ItemChain.Send send, Cursor cursor, KeptPages pages, TurnContext turn) {
+    ItemContent copy = copyOf(row, pages.extra(row), turn.settings().queue(), send);
     cursor.pending =
-        new ChainWriter(moves).send(send.anchor(), copy, ChainWriter.NO_EXPIRY).position();
+        new ChainWriter(turn).send(send.anchor(), copy, ChainWriter.NO_EXPIRY).position();
     cursor.copied++;
-    moves.totals().copied++;
+    turn.totals().copied++;
     pages.copiedBytes += copy.sizeBytes();
     // The copy outlives its page, and the commit encodes it once more.
-    moves.budget().reserve(2 * copy.sizeBytes());
+    turn.budget().reserve(2 * copy.sizeBytes());
   }
 
   private static ItemContent copyOf(
@@ -434,23 +433,23 @@ final class Subscriptions {
   /// are about to be deleted. The items that they pass count as missed. May block.
   ///
   /// @return the position number up to which all cursors have passed the rows, at most `last`
-  long skipUpTo(long last, ItemMoves moves, ChainReader reader) {
+  long skipUpTo(long last, TurnContext turn, ChainReader reader) {
     long passed = last;
-    KeptPages pages = new KeptPages(moves, reader);
-    for (Subscription subscription : moves.settings().keeping().subscriptions()) {
+    KeptPages pages = new KeptPages(turn, reader);
+    for (Subscription subscription : turn.settings().keeping().subscriptions()) {
       Cursor cursor = requireNonNull(cursors.get(subscription.id()));
       if (cursor.ended || cursor.after >= last) {
         continue;
       }
       int missed = advance(subscription, cursor, pages, last).size();
       cursor.missed += missed;
-      moves.totals().missed += missed;
-      moves.changes().putState(cursor.record().encode());
+      turn.totals().missed += missed;
+      turn.changes().putState(cursor.record().encode());
       passed = cursor.ended ? passed : Math.min(passed, cursor.after);
-      if (missed > 0 && moves.now() - warnedAt > WARNING_MICROS) {
-        warnedAt = moves.now();
+      if (missed > 0 && turn.now() - warnedAt > WARNING_MICROS) {
+        warnedAt = turn.now();
         log.atWarn()
-            .addKeyValue("queue", moves.settings().queue())
+            .addKeyValue("queue", turn.settings().queue())
             .addKeyValue("subscription", subscription.name())
             .addKeyValue("missed", cursor.missed)
             .log(

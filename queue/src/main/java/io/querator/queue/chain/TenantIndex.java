@@ -4,8 +4,8 @@ import static java.util.Objects.requireNonNull;
 
 import io.querator.queue.InspectCommand;
 import io.querator.queue.memory.PartitionMemory;
-import io.querator.queue.turn.ItemMoves;
 import io.querator.queue.turn.TurnChanges;
+import io.querator.queue.turn.TurnContext;
 import io.querator.storage.PartitionStore;
 import io.querator.storage.item.ItemChain;
 import io.querator.storage.item.ItemExtra;
@@ -131,16 +131,16 @@ public final class TenantIndex {
 
   /// Repairs one page if that is due, and blocks in that case. This must precede everything that
   /// deletes kept rows in this turn.
-  void step(PartitionStore store, ItemMoves moves) {
-    if (moves.now() < nextStep()) {
+  void step(PartitionStore store, TurnContext turn) {
+    if (turn.now() < nextStep()) {
       return;
     }
     if (checkedKey != null) {
-      removeOrphans(moves.rows().keysAfter(checkedKey, PAGE_KEYS), store, moves.changes());
+      removeOrphans(turn.rows().keysAfter(checkedKey, PAGE_KEYS), store, turn.changes());
     } else {
-      addMissing(store, moves);
+      addMissing(store, turn);
     }
-    notBefore = moves.now() + PAUSE_MICROS;
+    notBefore = turn.now() + PAUSE_MICROS;
   }
 
   private void removeOrphans(List<KeyEntry> page, PartitionStore store, TurnChanges changes) {
@@ -158,7 +158,7 @@ public final class TenantIndex {
     }
   }
 
-  private void addMissing(PartitionStore store, ItemMoves moves) {
+  private void addMissing(PartitionStore store, TurnContext turn) {
     long first = Math.max(nextRow, firstKept());
     List<ItemHead> page =
         first >= from
@@ -168,8 +168,7 @@ public final class TenantIndex {
                 new PositionRange(Position.notReady(first), Position.notReady(from - 1)),
                 PAGE_ROWS);
     Map<KeyHash, KeyEntry> missing = new LinkedHashMap<>();
-    moves
-        .chain()
+    turn.chain()
         .withExtras(
             page.stream().filter(ItemHead::isKept).toList(),
             (row, extra) -> {
@@ -180,8 +179,8 @@ public final class TenantIndex {
             });
     if (!missing.isEmpty()) {
       hasKeys = true;
-      missing.keySet().removeAll(moves.rows().keysFrom(KeyEntry.KEPT, missing.keySet()).keySet());
-      missing.values().forEach(moves.changes()::addKey);
+      missing.keySet().removeAll(turn.rows().keysFrom(KeyEntry.KEPT, missing.keySet()).keySet());
+      missing.values().forEach(turn.changes()::addKey);
     }
     if (page.size() < PAGE_ROWS) {
       from = FIRST_NUMBER;

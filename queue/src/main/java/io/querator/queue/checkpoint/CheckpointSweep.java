@@ -3,8 +3,8 @@ package io.querator.queue.checkpoint;
 import io.querator.queue.ItemId;
 import io.querator.queue.damage.Damage;
 import io.querator.queue.loop.NumberedKeys;
-import io.querator.queue.turn.ItemMoves;
 import io.querator.queue.turn.TurnChanges;
+import io.querator.queue.turn.TurnContext;
 import io.querator.storage.PartitionKey;
 import io.querator.storage.state.KeyEntry;
 import io.querator.storage.state.KeyHash;
@@ -50,11 +50,11 @@ final class CheckpointSweep {
 
   /// Schedules the deletion of the checkpoints that `index` hides, unless that is under way.
   /// Blocks.
-  void addHidden(CheckpointIndex index, ItemMoves moves) {
+  void addHidden(CheckpointIndex index, TurnContext turn) {
     KeyHash hash = discard(index.origin(), index.generation()).hash();
-    if (moves.changes().removes(hash)
-        || moves.rows().keysFrom(KeyEntry.KEPT, Set.of(hash)).isEmpty()) {
-      add(index.origin(), index.generation(), moves.changes());
+    if (turn.changes().removes(hash)
+        || turn.rows().keysFrom(KeyEntry.KEPT, Set.of(hash)).isEmpty()) {
+      add(index.origin(), index.generation(), turn.changes());
     }
   }
 
@@ -68,10 +68,10 @@ final class CheckpointSweep {
   }
 
   /// Deletes one page. Must be called before the turn changes any checkpoint. Blocks.
-  void step(ItemMoves moves, TurnRecords records) {
-    Damage damage = moves.memory().damage;
+  void step(TurnContext turn, TurnRecords records) {
+    Damage damage = turn.memory().damage;
     List<DiscardRecord> jobs =
-        discards.first(JOBS_MAX + damage.size(), moves.rows()).stream()
+        discards.first(JOBS_MAX + damage.size(), turn.rows()).stream()
             .filter(DiscardRecord::is)
             .map(DiscardRecord::decode)
             .filter(job -> !damage.holdsJobs() || !damage.holdsJob(origin(job)))
@@ -79,7 +79,7 @@ final class CheckpointSweep {
             .toList();
     records.prefetchIndexes(jobs.stream().map(CheckpointSweep::origin).toList());
     List<Slice> slices = new ArrayList<>();
-    int room = Math.min(CHECKPOINTS_MAX, moves.memory().limits.chunkItems());
+    int room = Math.min(CHECKPOINTS_MAX, turn.memory().limits.chunkItems());
     hasWork = jobs.size() == JOBS_MAX;
     for (DiscardRecord job : jobs) {
       CheckpointIndex stored = records.index(origin(job));
@@ -93,10 +93,10 @@ final class CheckpointSweep {
         hasWork = true;
         break;
       }
-      moves.changes().removeKey(job.encode().hash());
+      turn.changes().removeKey(job.encode().hash());
     }
-    delete(slices, records.reader, moves.changes());
-    notBefore = hasWork ? Long.MIN_VALUE : moves.now() + PAUSE_MICROS;
+    delete(slices, records.reader, turn.changes());
+    notBefore = hasWork ? Long.MIN_VALUE : turn.now() + PAUSE_MICROS;
   }
 
   private static void delete(List<Slice> slices, CheckpointReader reader, TurnChanges changes) {

@@ -9,7 +9,7 @@ import io.querator.queue.JobCommand;
 import io.querator.queue.LeaseCommand;
 import io.querator.queue.checkpoint.TurnRecords.Name;
 import io.querator.queue.memory.PartitionMemory;
-import io.querator.queue.turn.ItemMoves;
+import io.querator.queue.turn.TurnContext;
 import io.querator.storage.PartitionStore;
 import io.querator.storage.item.ItemChain;
 import io.querator.storage.item.ItemExtra;
@@ -42,7 +42,7 @@ import java.util.stream.Stream;
 /// commit also wakes the job. If the job has moved since the sender looked it up, the signal is
 /// refused, and the sender looks again.
 public final class CheckpointTurn {
-  private final ItemMoves moves;
+  private final TurnContext turn;
   private final PartitionMemory memory;
   private final TurnRecords records;
   private final CheckpointWriter writer;
@@ -59,11 +59,11 @@ public final class CheckpointTurn {
   /// The names of the signals that this turn has stored for each row.
   private final Map<ItemHead, Set<String>> signalled = new LinkedHashMap<>();
 
-  public CheckpointTurn(PartitionStore store, ItemMoves moves) {
-    this.moves = moves;
-    memory = moves.memory();
-    records = new TurnRecords(store, moves);
-    writer = new CheckpointWriter(moves, records);
+  public CheckpointTurn(PartitionStore store, TurnContext turn) {
+    this.turn = turn;
+    memory = turn.memory();
+    records = new TurnRecords(store, turn);
+    writer = new CheckpointWriter(turn, records);
   }
 
   /// Whether `command` must be passed to [#prepare].
@@ -111,16 +111,15 @@ public final class CheckpointTurn {
     }
     records.prefetchIndexes(jobs);
     records.prefetch(names);
-    heads.putAll(moves.rows().heads(positions));
+    heads.putAll(turn.rows().heads(positions));
     recipients = heads;
     chainsOfRecipients =
-        moves
-            .chain()
+        turn.chain()
             .chains(
                 recipients.values().stream()
-                    .filter(row -> row.isKept() || moves.rows().isDelayed(row))
+                    .filter(row -> row.isKept() || turn.rows().isDelayed(row))
                     .toList());
-    released = moves.chain().extras(List.copyOf(toCheck));
+    released = turn.chain().extras(List.copyOf(toCheck));
   }
 
   private static Stream<ItemId> leaseIds(Command<?> command) {
@@ -182,7 +181,7 @@ public final class CheckpointTurn {
         || !signal.id().names(head)
         || !isPresent(head)
         || !JobRules.signal(
-            moves.phases().of(head, chainOf(head)), isResumable(signal.origin(), chainOf(head)))) {
+            turn.phases().of(head, chainOf(head)), isResumable(signal.origin(), chainOf(head)))) {
       return WriteResult.Refused.OUTDATED_ID;
     }
     WriteResult result = writer.write(signal.origin(), signal.checkpoint(), false);
@@ -198,15 +197,15 @@ public final class CheckpointTurn {
         && step.id().names(head)
         && isPresent(head)
         && JobRules.rerunStep(
-            moves.phases().of(head, chainOf(head)), isResumable(step.origin(), chainOf(head)))
+            turn.phases().of(head, chainOf(head)), isResumable(step.origin(), chainOf(head)))
         && writer.clear(step);
   }
 
   /// Whether a recipient is still at its position.
   private boolean isPresent(ItemHead row) {
     return row.isKept()
-        ? !moves.changes().takes(row.position())
-        : memory.leases.holds(row.position()) || moves.rows().waits(row);
+        ? !turn.changes().takes(row.position())
+        : memory.leases.holds(row.position()) || turn.rows().waits(row);
   }
 
   /// Without earlier checkpoints, a redrive would restart the job and so discard the signal. Nor
@@ -215,9 +214,9 @@ public final class CheckpointTurn {
     ItemChain.Ending ending = chain.ending();
     boolean wasDropped =
         ending != null
-            && ending.reason().equals(ItemMoves.text(DropReason.EXPIRED))
-            && moves.settings().dropsExpired();
-    return !moves.settings().deadQueue().isEmpty()
+            && ending.reason().equals(TurnContext.text(DropReason.EXPIRED))
+            && turn.settings().dropsExpired();
+    return !turn.settings().deadQueue().isEmpty()
         && !wasDropped
         && !chain.isUndone()
         && !records.index(origin).isEmpty();
@@ -246,7 +245,7 @@ public final class CheckpointTurn {
   /// turn's commands.
   public List<ItemHead> toWake() {
     return signalled.keySet().stream()
-        .filter(moves.rows()::isDelayed)
+        .filter(turn.rows()::isDelayed)
         .filter(this::isAwaited)
         .toList();
   }
@@ -262,7 +261,7 @@ public final class CheckpointTurn {
   public List<StoredItem> withFlags(List<StoredItem> items) {
     Map<Long, String> origins = CheckpointReader.origins(memory.key(), items);
     for (StoredItem item : items) {
-      if (moves.changes().inserted(item.position()) != null && item.extra().origin().isEmpty()) {
+      if (turn.changes().inserted(item.position()) != null && item.extra().origin().isEmpty()) {
         records.addNewJob(requireNonNull(origins.get(item.position())));
       }
     }
@@ -294,20 +293,20 @@ public final class CheckpointTurn {
   public void discard(Collection<String> origins) {
     for (String origin : existFor(origins)) {
       // A command always has room to hide them at once. After a large deletion, the sweep does it.
-      if (moves.changes().hasRoomForState()) {
+      if (turn.changes().hasRoomForState()) {
         records.put(records.index(origin).discarded());
       }
-      memory.checkpoints.sweep.add(origin, writer.nextNumber(), moves.changes());
+      memory.checkpoints.sweep.add(origin, writer.nextNumber(), turn.changes());
     }
   }
 
   /// Discards the checkpoints that a job had when it ended, because its kept row is deleted.
   public void discardKept(String origin, ItemHead kept) {
-    memory.checkpoints.sweep.add(origin, Position.number(kept.position()), moves.changes());
+    memory.checkpoints.sweep.add(origin, Position.number(kept.position()), turn.changes());
   }
 
   /// Deletes a page of discarded checkpoints. Must be called before the turn's commands.
   public void sweep() {
-    memory.checkpoints.sweep.step(moves, records);
+    memory.checkpoints.sweep.step(turn, records);
   }
 }

@@ -1,7 +1,7 @@
 package io.querator.queue.checkpoint;
 
 import io.querator.queue.checkpoint.TurnRecords.Name;
-import io.querator.queue.turn.ItemMoves;
+import io.querator.queue.turn.TurnContext;
 import io.querator.storage.item.Position;
 import io.querator.storage.state.checkpoint.CheckpointIndex;
 import io.querator.storage.state.checkpoint.CheckpointRecord;
@@ -13,7 +13,7 @@ import org.jspecify.annotations.Nullable;
 
 /// Decides whether a write wins and is within the job's limits, and stores it. The caller checks
 /// who may write. Owned by the partition loop; lives for one turn. Its methods may block.
-record CheckpointWriter(ItemMoves moves, TurnRecords records) {
+record CheckpointWriter(TurnContext turn, TurnRecords records) {
   WriteResult write(String origin, CheckpointRecord checkpoint, boolean replace) {
     CheckpointIndex index = records.index(origin);
     Round round = checkpoint.round();
@@ -55,7 +55,7 @@ record CheckpointWriter(ItemMoves moves, TurnRecords records) {
     Optional<CheckpointIndex> rest =
         index
             .loop(current.name())
-            .flatMap(loop -> new RoundEnd(moves, records).discard(index, loop));
+            .flatMap(loop -> new RoundEnd(turn, records).discard(index, loop));
     return rest.isEmpty() ? WriteResult.Refused.UNREADABLE : store(rest.get(), next, current);
   }
 
@@ -84,7 +84,7 @@ record CheckpointWriter(ItemMoves moves, TurnRecords records) {
     if (round.isLoop() && !round.finished()) {
       index = index.withRound(checkpoint.name(), round.number());
     }
-    CheckpointRecord stored = checkpoint.storedAt(moves.now());
+    CheckpointRecord stored = checkpoint.storedAt(turn.now());
     records.put(index.recordKey(id), stored);
     records.put(index);
     return new WriteResult.Stored(stored, true);
@@ -127,6 +127,6 @@ record CheckpointWriter(ItemMoves moves, TurnRecords records) {
 
   /// Returns a number that is higher than every generation so far.
   long nextNumber() {
-    return Position.number(moves.memory().nextNotReady());
+    return Position.number(turn.memory().nextNotReady());
   }
 }

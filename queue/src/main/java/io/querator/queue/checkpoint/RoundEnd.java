@@ -1,6 +1,6 @@
 package io.querator.queue.checkpoint;
 
-import io.querator.queue.turn.ItemMoves;
+import io.querator.queue.turn.TurnContext;
 import io.querator.storage.state.checkpoint.CheckpointIndex;
 import io.querator.storage.state.checkpoint.OpenLoop;
 import java.util.Comparator;
@@ -13,7 +13,7 @@ import java.util.Optional;
 /// round's steps `a` and `b`, the ids `loop, a, signal, b` become `loop, signal`. If the round has
 /// too many steps for one commit, they become `a, b, loop, signal` with the first two hidden, and
 /// the [CheckpointSweep] deletes those.
-record RoundEnd(ItemMoves moves, TurnRecords records) {
+record RoundEnd(TurnContext turn, TurnRecords records) {
   private static final int DELETED_AT_ONCE_MAX = 250;
 
   /// Returns the index without the round, which the caller must store. May block.
@@ -22,7 +22,7 @@ record RoundEnd(ItemMoves moves, TurnRecords records) {
   Optional<CheckpointIndex> discard(CheckpointIndex index, OpenLoop loop) {
     int from = Math.max(index.first(), loop.from());
     boolean atOnce =
-        index.end() - from <= Math.min(DELETED_AT_ONCE_MAX, moves.memory().limits.chunkItems());
+        index.end() - from <= Math.min(DELETED_AT_ONCE_MAX, turn.memory().limits.chunkItems());
     int start = atOnce ? from : index.first();
     int pageStart = start - start % CheckpointIndex.PAGE_IDS;
     List<String> ids = records.idsFrom(index, pageStart);
@@ -37,11 +37,11 @@ record RoundEnd(ItemMoves moves, TurnRecords records) {
     }
     if (atOnce) {
       tail.removeIf(loop::hasStep);
-      steps.forEach(id -> index.keysToDelete(id).forEach(moves.changes()::deleteState));
+      steps.forEach(id -> index.keysToDelete(id).forEach(turn.changes()::deleteState));
     } else {
       tail.sort(Comparator.comparing(id -> !loop.hasStep(id)));
       rest = rest.discardedBelow(start + steps.size());
-      moves.memory().checkpoints.sweep.addHidden(rest, moves);
+      turn.memory().checkpoints.sweep.addHidden(rest, turn);
     }
     return Optional.of(records.withIds(rest, pageStart, ids));
   }

@@ -4,7 +4,7 @@ import static java.util.Objects.requireNonNull;
 
 import io.querator.queue.ItemId;
 import io.querator.queue.budget.MemoryPool;
-import io.querator.queue.turn.ItemMoves;
+import io.querator.queue.turn.TurnContext;
 import io.querator.storage.PartitionStore;
 import io.querator.storage.state.StateEntry;
 import io.querator.storage.state.StateKey;
@@ -29,7 +29,7 @@ final class TurnRecords {
 
   final CheckpointReader reader;
 
-  private final ItemMoves moves;
+  private final TurnContext turn;
   private final CheckpointMemory cache;
   private final Map<Long, String> origins = new HashMap<>();
   private final Map<String, CheckpointIndex> indexes = new HashMap<>();
@@ -47,16 +47,15 @@ final class TurnRecords {
     }
   }
 
-  TurnRecords(PartitionStore store, ItemMoves moves) {
-    this.moves = moves;
-    cache = moves.memory().checkpoints;
-    reader = new CheckpointReader(store, moves.memory().opened());
+  TurnRecords(PartitionStore store, TurnContext turn) {
+    this.turn = turn;
+    cache = turn.memory().checkpoints;
+    reader = new CheckpointReader(store, turn.memory().opened());
   }
 
   void prefetchOrigins(List<ItemId> leased) {
     List<ItemId> unknown = leased.stream().filter(id -> knownOrigin(id) == null).toList();
-    Map<Long, String> stored =
-        moves.rows().origins(unknown.stream().map(ItemId::position).toList());
+    Map<Long, String> stored = turn.rows().origins(unknown.stream().map(ItemId::position).toList());
     for (ItemId id : unknown) {
       String origin = stored.getOrDefault(id.position(), "");
       origins.put(id.position(), origin.isEmpty() ? id.toString() : origin);
@@ -107,7 +106,7 @@ final class TurnRecords {
       }
     }
     if (bytes > UNRESERVED_BYTES_MAX) {
-      moves.budget().reserve(MemoryPool.costOf(bytes));
+      turn.budget().reserve(MemoryPool.costOf(bytes));
     }
     keys.forEach(key -> records.put(key, null));
     reader.read(keys).forEach((key, entry) -> records.put(key, CheckpointRecord.decode(entry)));
@@ -142,7 +141,7 @@ final class TurnRecords {
 
   /// Replaces the ids from `pageStart` on.
   CheckpointIndex withIds(CheckpointIndex before, int pageStart, List<String> ids) {
-    before.pageKeys(pageStart, before.end()).forEach(moves.changes()::deleteState);
+    before.pageKeys(pageStart, before.end()).forEach(turn.changes()::deleteState);
     CheckpointIndex index = before.truncated(pageStart);
     for (String id : ids) {
       index = index.plus(id, this::putPage);
@@ -153,30 +152,30 @@ final class TurnRecords {
   /// Deletes a checkpoint. The caller must also remove it from the index.
   void delete(CheckpointIndex index, String id) {
     records.put(index.recordKey(id), null);
-    index.keysToDelete(id).forEach(moves.changes()::deleteState);
+    index.keysToDelete(id).forEach(turn.changes()::deleteState);
   }
 
   void putPage(StateEntry page) {
     pages.put(page.key(), page);
-    moves.changes().putState(page);
+    turn.changes().putState(page);
   }
 
   void put(StateKey key, CheckpointRecord checkpoint) {
-    moves.useJobFormat();
-    moves.chain().trackDepartures();
+    turn.useJobFormat();
+    turn.chain().trackDepartures();
     cache.inUse = true;
     if (checkpoint.isLarge() || checkpoint.round().isLoop()) {
-      moves.useLoopAndHandlerFormat();
+      turn.useLoopAndHandlerFormat();
     }
     CheckpointRecord replaced = records.put(key, checkpoint);
     if (checkpoint.isLarge()) {
-      moves.changes().putContent(checkpoint.encode(CheckpointRecord.largeKey(key)));
-      moves.changes().putContent(checkpoint.withoutValue(key).encode(key));
+      turn.changes().putContent(checkpoint.encode(CheckpointRecord.largeKey(key)));
+      turn.changes().putContent(checkpoint.withoutValue(key).encode(key));
       return;
     }
-    moves.changes().putContent(checkpoint.encode(key));
+    turn.changes().putContent(checkpoint.encode(key));
     if (replaced != null && replaced.isLarge()) {
-      moves.changes().deleteState(CheckpointRecord.largeKey(key));
+      turn.changes().deleteState(CheckpointRecord.largeKey(key));
     }
   }
 
@@ -184,9 +183,9 @@ final class TurnRecords {
   void put(CheckpointIndex index) {
     boolean isNeeded = index.deleted() < index.end();
     if (isNeeded) {
-      moves.changes().putState(index.encode());
+      turn.changes().putState(index.encode());
     } else {
-      moves.changes().deleteState(CheckpointIndex.key(index.origin()));
+      turn.changes().deleteState(CheckpointIndex.key(index.origin()));
     }
     CheckpointIndex stored = isNeeded ? index : CheckpointIndex.none(index.origin());
     indexes.put(index.origin(), stored);

@@ -5,7 +5,7 @@ import io.querator.queue.budget.MemoryPool;
 import io.querator.queue.cron.CronSchedules.Entry;
 import io.querator.queue.memory.PartitionMemory;
 import io.querator.queue.turn.IncomingItems;
-import io.querator.queue.turn.ItemMoves;
+import io.querator.queue.turn.TurnContext;
 import io.querator.storage.Micros;
 import io.querator.storage.item.ItemHead;
 import io.querator.storage.item.StoredItem;
@@ -43,7 +43,7 @@ public final class CronTurn {
 
   private static final Logger log = LoggerFactory.getLogger(CronTurn.class);
 
-  private final ItemMoves moves;
+  private final TurnContext turn;
   private final PartitionMemory memory;
   private final CronSchedules cron;
   private final RunItems items;
@@ -55,16 +55,16 @@ public final class CronTurn {
 
   public CronTurn(
       PartitionContext context,
-      ItemMoves moves,
+      TurnContext turn,
       IncomingItems incoming,
       List<Runnable> afterCommit) {
     this.afterCommit = afterCommit;
     this.context = context;
-    this.moves = moves;
-    memory = moves.memory();
+    this.turn = turn;
+    memory = turn.memory();
     cron = memory.cron;
-    items = new RunItems(moves, incoming);
-    now = moves.now() + memory.clockOffset;
+    items = new RunItems(turn, incoming);
+    now = turn.now() + memory.clockOffset;
   }
 
   /// Runs the schedules that are due, up to the limits of one turn.
@@ -72,12 +72,12 @@ public final class CronTurn {
     int runs = 0;
     int steps = 0;
     long bytes = 0;
-    while (cron.nextStep() <= moves.now()
+    while (cron.nextStep() <= turn.now()
         && runs < RUNS_MAX
         && steps < STEPS_MAX
         && bytes < BYTES_MAX) {
       if (!takesItem()) {
-        cron.postpone(moves.now() + RETRY_MICROS);
+        cron.postpone(turn.now() + RETRY_MICROS);
         return;
       }
       Entry entry = cron.next();
@@ -94,7 +94,7 @@ public final class CronTurn {
   private boolean takesItem() {
     return memory.lanes.redriven.isComplete()
         && !context.full().getAsBoolean()
-        && context.runs().admits(moves.settings().queue());
+        && context.runs().admits(turn.settings().queue());
   }
 
   private void runNewest(Entry entry, RunTimes.Passed passed) {
@@ -120,7 +120,7 @@ public final class CronTurn {
     afterCommit.add(() -> {
       context.observer().missed(count);
       log.atWarn()
-          .addKeyValue("queue", moves.settings().queue())
+          .addKeyValue("queue", turn.settings().queue())
           .addKeyValue("schedule", entry.name())
           .addKeyValue("runs", count)
           .addKeyValue("latest", Micros.instant(latest))
@@ -198,7 +198,7 @@ public final class CronTurn {
   private boolean delete(String name) {
     Entry entry = cron.find(name);
     if (entry == null) {
-      moves.proveOwnership();
+      turn.proveOwnership();
       return false;
     }
     remove(entry);
@@ -217,7 +217,7 @@ public final class CronTurn {
   /// Returns the whole definition of a schedule that this turn writes again. May block.
   private ScheduleDefinition definition(Entry entry) {
     if (entry.isWhole()) {
-      moves.budget().reserve(MemoryPool.costOf(entry.sizeBytes()));
+      turn.budget().reserve(MemoryPool.costOf(entry.sizeBytes()));
       return entry.definition();
     }
     return whole(List.of(entry)).getFirst().definition();
@@ -227,10 +227,9 @@ public final class CronTurn {
   private List<StoredSchedule> whole(List<Entry> entries) {
     List<ItemHead> unread =
         entries.stream().filter(entry -> !entry.isWhole()).map(Entry::head).toList();
-    moves.budget().reserve(MemoryPool.costOf(unread));
+    turn.budget().reserve(MemoryPool.costOf(unread));
     Iterator<StoredItem> rows =
-        moves
-            .rows()
+        turn.rows()
             .withContents(unread.stream().map(StoredItem::withoutContent).toList())
             .iterator();
     List<StoredSchedule> schedules = new ArrayList<>();
@@ -248,7 +247,7 @@ public final class CronTurn {
 
   private void remove(Entry entry) {
     cron.remove(entry);
-    moves.changes().remove(entry.head());
+    turn.changes().remove(entry.head());
   }
 
   private void insert(StoredSchedule stored, RunTimes times) {
@@ -258,15 +257,15 @@ public final class CronTurn {
     ItemHead head =
         new ItemHead(
             memory.nextNotReady(),
-            memory.placedAt(moves.now()),
-            moves.now(),
-            moves.now(),
+            memory.placedAt(turn.now()),
+            turn.now(),
+            turn.now(),
             Subqueue.SCHEDULES,
             0,
             0,
             "");
     StoredItem row = new StoredItem(head, stored.encode());
-    moves.changes().insert(row);
+    turn.changes().insert(row);
     cron.add(row.head(), stored, times);
   }
 }

@@ -8,7 +8,7 @@ import io.querator.queue.flow.dedup.Unique;
 import io.querator.queue.memory.PartitionMemory;
 import io.querator.queue.transfer.TransferItem;
 import io.querator.queue.turn.IncomingItems;
-import io.querator.queue.turn.ItemMoves;
+import io.querator.queue.turn.TurnContext;
 import io.querator.storage.Micros;
 import io.querator.storage.item.ItemContent;
 import io.querator.storage.item.ItemExtra;
@@ -25,20 +25,20 @@ import java.util.Optional;
 
 /// Adds the item of a cron run to this partition, or starts its transfer to the partition of its
 /// tenant or group. Owned by the partition loop; lives for one turn.
-public record RunItems(ItemMoves moves, IncomingItems incoming) {
+public record RunItems(TurnContext turn, IncomingItems incoming) {
   public static final String NAME_HEADER = "schedule";
   static final String TIME_HEADER = "schedule-time";
 
   /// @param time the run's due time
   CronRun begin(ScheduleDefinition schedule, long time, RunTargets targets) {
     ItemExtra extra = extra(schedule, time);
-    Optional<String> target = targets.target(moves.settings().queue(), extra.flow());
+    Optional<String> target = targets.target(turn.settings().queue(), extra.flow());
     if (target.isEmpty()
         && Subqueue.isKeyed(extra.flow().subqueue())
-        && !moves.memory().layout.isFirst()) {
+        && !turn.memory().layout.isFirst()) {
       // The partition count has changed, but this node may not know that yet. Transfer the item, so
       // that it is routed like any other.
-      target = Optional.of(moves.settings().queue());
+      target = Optional.of(turn.settings().queue());
     }
     return target.isEmpty()
         ? add(schedule.item().with(extra), schedule.overlap())
@@ -72,7 +72,7 @@ public record RunItems(ItemMoves moves, IncomingItems incoming) {
         };
     AddCommand.NewItem item = new AddCommand.NewItem(content, Command.AT_ONCE, unique);
     Produced produced =
-        incoming.produce(new AddCommand.Produce(List.of(item), moves.now(), null, true));
+        incoming.produce(new AddCommand.Produce(List.of(item), turn.now(), null, true));
     return new CronRun.Ended(produced.ids().getFirst(), !produced.duplicates().isEmpty());
   }
 
@@ -80,19 +80,19 @@ public record RunItems(ItemMoves moves, IncomingItems incoming) {
   /// time.
   private CronRun.Sent send(
       ScheduleDefinition schedule, long time, ItemExtra extra, String target) {
-    PartitionMemory memory = moves.memory();
+    PartitionMemory memory = turn.memory();
     long position = memory.nextNotReady();
-    long placedAt = memory.placedAt(moves.now());
+    long placedAt = memory.placedAt(turn.now());
     String row = ItemId.of(memory.key(), placedAt, position).toString();
     String sourceId = new RunLabel(schedule.overlap(), row, schedule.name()).sourceId();
-    long expireAt = moves.now() + moves.settings().expireMicros();
+    long expireAt = turn.now() + turn.settings().expireMicros();
     ItemContent content = schedule.item().with(extra.redriven(target));
     ItemHead head =
         new ItemHead(position, placedAt, time, expireAt, ItemHead.REDRIVEN, 0, 0, sourceId)
             .sizedFor(content);
-    moves.changes().insert(new StoredItem(head, content));
+    turn.changes().insert(new StoredItem(head, content));
     memory.counts.addScheduled(head);
-    moves.queueForTransfer(head);
+    turn.queueForTransfer(head);
     return new CronRun.Sent(position);
   }
 }

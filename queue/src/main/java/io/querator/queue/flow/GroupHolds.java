@@ -1,7 +1,7 @@
 package io.querator.queue.flow;
 
 import io.querator.queue.loop.KeySweep;
-import io.querator.queue.turn.ItemMoves;
+import io.querator.queue.turn.TurnContext;
 import io.querator.storage.Micros;
 import io.querator.storage.OpenResult.Opened;
 import io.querator.storage.PartitionStore;
@@ -39,7 +39,7 @@ public final class GroupHolds {
 
   private static final int READ_AHEAD = 256;
 
-  private final ItemMoves moves;
+  private final TurnContext turn;
   private final KeySweep sweep;
 
   /// The records as this turn sees them, by group. A null value means that the group has none.
@@ -57,9 +57,9 @@ public final class GroupHolds {
     }
   }
 
-  public GroupHolds(ItemMoves moves) {
-    this.moves = moves;
-    sweep = moves.memory().chains.groupHolds;
+  public GroupHolds(TurnContext turn) {
+    this.turn = turn;
+    sweep = turn.memory().chains.groupHolds;
   }
 
   /// Returns the time before which a queued row does not expire, or [Long#MIN_VALUE].
@@ -79,9 +79,9 @@ public final class GroupHolds {
       List<ItemHead> overdue =
           rows.stream()
               .filter(row -> row.hasGroup() && row.expireAt() <= horizon)
-              .filter(row -> moves.rows().waits(row) || moves.memory().leases.holds(row.position()))
+              .filter(row -> turn.rows().waits(row) || turn.memory().leases.holds(row.position()))
               .toList();
-      moves.rows().tenants().readNames(overdue);
+      turn.rows().tenants().readNames(overdue);
       read(overdue.stream().map(this::group));
     }
   }
@@ -91,10 +91,10 @@ public final class GroupHolds {
   /// @param upcoming returns about as many rows as its argument says
   void readAhead(ItemHead row, IntFunction<Stream<ItemHead>> upcoming) {
     if (row.hasGroup()
-        && row.expireAt() <= moves.now()
+        && row.expireAt() <= turn.now()
         && sweep.mayExist()
         && !records.containsKey(group(row))) {
-      prefetch(Stream.concat(Stream.of(row), upcoming.apply(READ_AHEAD)).toList(), moves.now());
+      prefetch(Stream.concat(Stream.of(row), upcoming.apply(READ_AHEAD)).toList(), turn.now());
     }
   }
 
@@ -137,17 +137,16 @@ public final class GroupHolds {
   }
 
   private long group(ItemHead row) {
-    return Subqueue.key(moves.rows().tenants().hashed(row));
+    return Subqueue.key(turn.rows().tenants().hashed(row));
   }
 
   /// Writes and deletes the records for the turn's changes.
   public void follow(List<Change> changes) {
     read(changes.stream().map(Change::group));
-    moves
-        .rows()
+    turn.rows()
         .tenants()
         .prepare(changes.stream().filter(one -> one.waitsAt() != null).map(Change::flow));
-    long expireMicros = moves.settings().expireMicros();
+    long expireMicros = turn.settings().expireMicros();
     for (Change change : changes) {
       ItemHead row = change.waitsAt();
       if (row != null) {
@@ -161,7 +160,7 @@ public final class GroupHolds {
     }
     GroupSearch others =
         new GroupSearch(
-            moves,
+            turn,
             ended.stream().map(one -> GroupSearch.group(one.flow())).collect(Collectors.toSet()));
     for (Change change : ended) {
       ItemFlow group = GroupSearch.group(change.flow());
@@ -169,7 +168,7 @@ public final class GroupHolds {
       if (!others.waiting.containsKey(group) && !others.leased.containsKey(group)) {
         delete(change.group());
       } else if (hold != null) {
-        long until = withOtherWaits(group, moves.now() + expireMicros);
+        long until = withOtherWaits(group, turn.now() + expireMicros);
         if (hold.job() != GroupHoldRecord.ENDED || until < hold.until()) {
           put(change.group(), GroupHoldRecord.ENDED, until);
         }
@@ -180,10 +179,8 @@ public final class GroupHolds {
   /// Extends `until` to cover every job of the group that may be suspended. A group can have
   /// several, because one lease can get several of its items.
   private long withOtherWaits(ItemFlow group, long until) {
-    Groups groups = moves.memory().flow().groups;
-    return groups
-        .markers(moves.rows().tenants().subqueue(group.subqueue(), group.tenant()))
-        .stream()
+    Groups groups = turn.memory().flow().groups;
+    return groups.markers(turn.rows().tenants().subqueue(group.subqueue(), group.tenant())).stream()
         .map(GroupHeadMarker::head)
         .filter(head -> groups.delayOf(head.position()) != null)
         .filter(head -> JobPhase.dependsOnChain(head, JobPhase.Hold.GROUP_DELAY))
@@ -205,17 +202,17 @@ public final class GroupHolds {
     KeyHash hash = GroupHoldRecord.hash(group);
     KeyEntry key =
         new GroupHoldRecord(group, job, until)
-            .encode(moves.changes().removes(hash) ? hash.twin() : hash);
-    moves.changes().addKey(key);
+            .encode(turn.changes().removes(hash) ? hash.twin() : hash);
+    turn.changes().addKey(key);
     records.put(group, key);
     sweep.watch(until);
-    moves.memory().flow().expiry.watch(until);
+    turn.memory().flow().expiry.watch(until);
   }
 
   private void delete(long group) {
     KeyEntry key = records.put(group, null);
     if (key != null) {
-      moves.changes().removeKey(key.hash());
+      turn.changes().removeKey(key.hash());
     }
   }
 
@@ -236,8 +233,8 @@ public final class GroupHolds {
     expected.clear();
     unknown.forEach(group -> records.put(group, null));
     if (sweep.mayExist()) {
-      moves.rows().keysFrom(KeyEntry.KEPT, hashes(unknown)).values().stream()
-          .filter(key -> !moves.changes().removes(key.hash()))
+      turn.rows().keysFrom(KeyEntry.KEPT, hashes(unknown)).values().stream()
+          .filter(key -> !turn.changes().removes(key.hash()))
           .forEach(key -> records.put(GroupHoldRecord.decode(key).group(), key));
     }
   }
@@ -248,11 +245,11 @@ public final class GroupHolds {
     int deleted = 0;
     for (KeyEntry key : page.stream().filter(GroupHoldRecord::is).toList()) {
       long end = end(GroupHoldRecord.decode(key));
-      if (end <= moves.now()) {
-        moves.changes().removeKey(key.hash());
+      if (end <= turn.now()) {
+        turn.changes().removeKey(key.hash());
         deleted++;
       } else {
-        sweep.watch(end == PauseHistory.OPEN ? moves.now() + PAUSED_CHECK_MICROS : end);
+        sweep.watch(end == PauseHistory.OPEN ? turn.now() + PAUSED_CHECK_MICROS : end);
       }
     }
     return deleted;
@@ -260,11 +257,11 @@ public final class GroupHolds {
 
   /// Pauses and jumps of the clock extend a hold, as they extend the expiry of an item.
   private long end(GroupHoldRecord hold) {
-    if (hold.until() > moves.now()) {
+    if (hold.until() > turn.now()) {
       return hold.until();
     }
     long tenant = Subqueue.tenant(Subqueue.of(Subqueue.PRIORITY_NORMAL, hold.group()));
-    long end = moves.settings().pauses().latestExpiry(hold.until(), tenant);
-    return end == PauseHistory.OPEN ? end : moves.memory().clock.hold().postpone(end);
+    long end = turn.settings().pauses().latestExpiry(hold.until(), tenant);
+    return end == PauseHistory.OPEN ? end : turn.memory().clock.hold().postpone(end);
   }
 }

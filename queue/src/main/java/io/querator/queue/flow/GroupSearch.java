@@ -1,7 +1,7 @@
 package io.querator.queue.flow;
 
 import io.querator.queue.memory.DelayedItems;
-import io.querator.queue.turn.ItemMoves;
+import io.querator.queue.turn.TurnContext;
 import io.querator.storage.item.Due;
 import io.querator.storage.item.DueRange;
 import io.querator.storage.item.ItemFlow;
@@ -29,27 +29,27 @@ public final class GroupSearch {
 
   public final Map<ItemFlow, ItemHead> leased = new HashMap<>();
 
-  private final ItemMoves moves;
+  private final TurnContext turn;
   private final FlowControl flow;
   private final Set<Long> ignored;
   private final List<ItemHead> candidates = new ArrayList<>();
 
   /// Runs the search. Blocks if rows of `groups` are not cached.
-  public GroupSearch(ItemMoves moves, Set<ItemFlow> groups) {
-    this(moves, groups, Set.of());
+  public GroupSearch(TurnContext turn, Set<ItemFlow> groups) {
+    this(turn, groups, Set.of());
   }
 
   /// @param ignored the positions of waiting items that the search passes over
-  public GroupSearch(ItemMoves moves, Set<ItemFlow> groups, Set<Long> ignored) {
-    this.moves = moves;
+  public GroupSearch(TurnContext turn, Set<ItemFlow> groups, Set<Long> ignored) {
+    this.turn = turn;
     this.ignored = ignored;
-    flow = moves.memory().flow();
-    moves.holds().expect(groups);
+    flow = turn.memory().flow();
+    turn.holds().expect(groups);
     List<DueRange> unknown = new ArrayList<>();
     for (long key :
         groups.stream()
             .mapToLong(group ->
-                Subqueue.key(moves.rows().tenants().subqueue(group.subqueue(), group.tenant())))
+                Subqueue.key(turn.rows().tenants().subqueue(group.subqueue(), group.tenant())))
             .distinct()
             .toArray()) {
       for (int priority = Subqueue.PRIORITY_FIRST; priority <= Subqueue.PRIORITY_LAST; priority++) {
@@ -58,11 +58,11 @@ public final class GroupSearch {
     }
     read(unknown);
     Map<Long, ItemFlow> names =
-        moves.rows().flows(candidates.stream().map(ItemHead::position).toList());
+        turn.rows().flows(candidates.stream().map(ItemHead::position).toList());
     candidates.sort(Comparator.comparingLong(ItemHead::subqueue));
     for (ItemHead head : candidates) {
       ItemFlow group = group(names.getOrDefault(head.position(), ItemFlow.PLAIN));
-      (moves.memory().leases.holds(head.position()) ? leased : waiting).putIfAbsent(group, head);
+      (turn.memory().leases.holds(head.position()) ? leased : waiting).putIfAbsent(group, head);
     }
   }
 
@@ -76,7 +76,7 @@ public final class GroupSearch {
   private void lookUp(long number, List<DueRange> unknown) {
     flow.groups.leasedBehind(number, Long.MIN_VALUE).stream()
         .limit(1)
-        .forEach(position -> candidates.add(moves.memory().leases.get(position).head(position)));
+        .forEach(position -> candidates.add(turn.memory().leases.get(position).head(position)));
     SubqueueWindow subqueue = flow.subqueues.find(number);
     if (subqueue == null && flow.subqueues.knows(number)) {
       return;
@@ -89,7 +89,7 @@ public final class GroupSearch {
                 .map(GroupHeadMarker::head)
                 .filter(head -> head.subqueue() == number);
     if (!takeFirst(known) && (subqueue == null || subqueue.more)) {
-      unknown.add(new DueRange(new Due(number, moves.memory().marks().subqueues()), number));
+      unknown.add(new DueRange(new Due(number, turn.memory().marks().subqueues()), number));
     }
   }
 
@@ -99,7 +99,7 @@ public final class GroupSearch {
         !ranges.isEmpty();
         each = Math.clamp(PAGE_ROWS_MAX / (ranges.size() + 1), 2, 4 * each)) {
       List<DueRange> rest = new ArrayList<>();
-      for (List<ItemHead> page : moves.rows().firsts(ranges, each)) {
+      for (List<ItemHead> page : turn.rows().firsts(ranges, each)) {
         if (!takeFirst(page.stream()) && page.size() == each) {
           rest.add(new DueRange(DelayedItems.due(page.getLast()), page.getLast().subqueue()));
         }
@@ -113,7 +113,7 @@ public final class GroupSearch {
   private boolean takeFirst(Stream<ItemHead> rows) {
     Optional<ItemHead> first =
         rows.filter(head -> !ignored.contains(head.position()))
-            .filter(head -> moves.rows().waits(head) && !moves.isExpired(head))
+            .filter(head -> turn.rows().waits(head) && !turn.isExpired(head))
             .findFirst();
     first.ifPresent(candidates::add);
     return first.isPresent();

@@ -3,7 +3,7 @@ package io.querator.queue.flow;
 import io.querator.queue.flow.limit.Throttle;
 import io.querator.queue.memory.PartitionMemory;
 import io.querator.queue.memory.PriorityBacklog;
-import io.querator.queue.turn.ItemMoves;
+import io.querator.queue.turn.TurnContext;
 import io.querator.storage.item.ItemHead;
 import io.querator.storage.item.StoredItem;
 import io.querator.storage.item.Subqueue;
@@ -27,7 +27,7 @@ import org.jspecify.annotations.Nullable;
 public final class NextItemSelector {
   private static final int OVERDUE_EVERY = 8;
 
-  private final ItemMoves moves;
+  private final TurnContext turn;
   private final PartitionMemory memory;
   private final FlowControl flow;
   private final TurnRows rows;
@@ -40,12 +40,12 @@ public final class NextItemSelector {
   private int deadLettered;
   private int parkedJobsMet;
 
-  public NextItemSelector(ItemMoves moves) {
-    this.moves = moves;
-    memory = moves.memory();
+  public NextItemSelector(TurnContext turn) {
+    this.turn = turn;
+    memory = turn.memory();
     flow = memory.flow();
-    rows = moves.rows();
-    overdueBefore = moves.now() + memory.clockOffset - moves.settings().flow().patienceMicros();
+    rows = turn.rows();
+    overdueBefore = turn.now() + memory.clockOffset - turn.settings().flow().patienceMicros();
   }
 
   /// Returns the next item for a lease request without taking it, or null. The item may have
@@ -64,14 +64,14 @@ public final class NextItemSelector {
       }
       if (memory.chains.hasParkedJobs
           && head.hasGroup()
-          && moves.parked().precede(head, max -> upcoming(head, max))) {
+          && turn.parked().precede(head, max -> upcoming(head, max))) {
         flow.needsTurn = ++parkedJobsMet >= memory.limits.turnItems();
         readIfAwaited();
         continue;
       }
-      moves.holds().readAhead(head, max -> upcoming(head, max));
+      turn.holds().readAhead(head, max -> upcoming(head, max));
       if (deadLettered == memory.limits.turnItems()
-          || !SubqueueExpiry.deadLetterIfExpired(head, moves)) {
+          || !SubqueueExpiry.deadLetterIfExpired(head, turn)) {
         return flow.contents.of(head, rows, max -> upcoming(head, max));
       }
       deadLettered++;
@@ -101,7 +101,7 @@ public final class NextItemSelector {
   }
 
   private void spend(Throttle throttle) {
-    throttle.spend(moves.now());
+    throttle.spend(turn.now());
     if (throttle.limit().rate() > 0) {
       spent.merge(throttle, 1, Integer::sum);
     }

@@ -4,7 +4,7 @@ import static java.util.Objects.requireNonNull;
 
 import io.querator.queue.memory.Lease;
 import io.querator.queue.memory.PartitionMemory;
-import io.querator.queue.turn.ItemMoves;
+import io.querator.queue.turn.TurnContext;
 import io.querator.storage.OpenResult.Opened;
 import io.querator.storage.PartitionStore;
 import io.querator.storage.item.ItemFlow;
@@ -38,7 +38,7 @@ public final class ParkedJobs {
   private static final int READ_AHEAD_MIN = 16;
   private static final int READ_AHEAD_MAX = 1_000;
 
-  private final ItemMoves moves;
+  private final TurnContext turn;
   private final PartitionMemory memory;
 
   /// The places of the jobs that this turn parks, by the positions that they leave.
@@ -57,9 +57,9 @@ public final class ParkedJobs {
   /// @param to its new row, or null if it has ended
   public record Change(ItemFlow flow, long from, @Nullable ItemHead to) {}
 
-  public ParkedJobs(ItemMoves moves) {
-    this.moves = moves;
-    memory = moves.memory();
+  public ParkedJobs(TurnContext turn) {
+    this.turn = turn;
+    memory = turn.memory();
   }
 
   /// Whether the partition may have stored records.
@@ -85,7 +85,7 @@ public final class ParkedJobs {
     if (parks) {
       parking.put(job.position(), flow.groups.place(job.position()));
       memory.chains.hasParkedJobs = true;
-      moves.useJobFormat();
+      turn.useJobFormat();
     }
     return parks;
   }
@@ -111,11 +111,11 @@ public final class ParkedJobs {
     }
     if (wasBlocking && row.isQueued()) {
       // At the limit on markers, only a group that has one is served.
-      memory.flow().moveForward(row, place, moves.changes());
+      memory.flow().moveForward(row, place, turn.changes());
     } else {
-      KeyHash free = moves.changes().removes(group) ? group.twin() : group;
+      KeyHash free = turn.changes().removes(group) ? group.twin() : group;
       KeyEntry key = new ParkedJobRecord(row.position(), place).encode(free);
-      moves.changes().addKey(key);
+      turn.changes().addKey(key);
       records.put(group, key);
     }
   }
@@ -135,13 +135,13 @@ public final class ParkedJobs {
         stored == null
             ? null
             : jobs.getOrDefault(stored.position(), memory.damage.head(stored.position()));
-    if (stored == null || job == null || !moves.rows().waits(job)) {
+    if (stored == null || job == null || !turn.rows().waits(job)) {
       delete(group);
       return false;
     }
     if (job.isQueued() && !memory.damage.has(job.position())) {
       delete(group);
-      memory.flow().moveForward(job, stored.place(), moves.changes());
+      memory.flow().moveForward(job, stored.place(), turn.changes());
     } else {
       memory.flow().block(candidate.subqueue(), job);
     }
@@ -150,13 +150,13 @@ public final class ParkedJobs {
 
   private void readCandidates(Stream<ItemHead> candidates) {
     List<Long> positions = candidates.filter(ItemHead::hasGroup).map(ItemHead::position).toList();
-    Map<Long, ItemFlow> flows = moves.rows().flows(positions);
+    Map<Long, ItemFlow> flows = turn.rows().flows(positions);
     List<KeyHash> groups = new ArrayList<>();
     for (long position : positions) {
       groups.add(ParkedJobRecord.hash(flows.getOrDefault(position, ItemFlow.PLAIN)));
       groupsOfCandidates.put(position, groups.getLast());
     }
-    jobs.putAll(moves.rows().heads(positionsIn(groups).toList()));
+    jobs.putAll(turn.rows().heads(positionsIn(groups).toList()));
   }
 
   /// Returns the parked jobs in the groups of `items`, and those that this turn has parked. Must be
@@ -166,14 +166,14 @@ public final class ParkedJobs {
         Stream.concat(
                 positionsIn(items.stream().map(ParkedJobRecord::hash).toList()),
                 parking.keySet().stream())
-            .map(moves.chain()::currentPosition)
+            .map(turn.chain()::currentPosition)
             .toList();
-    Map<Long, ItemFlow> flows = moves.rows().flows(positions);
+    Map<Long, ItemFlow> flows = turn.rows().flows(positions);
     Map<ItemFlow, ItemHead> found = new HashMap<>();
-    for (ItemHead job : moves.rows().heads(positions).values()) {
+    for (ItemHead job : turn.rows().heads(positions).values()) {
       if (job.isUnfinished()
-          && moves.rows().waits(job)
-          && (job.isScheduled() || !moves.isExpired(job))) {
+          && turn.rows().waits(job)
+          && (job.isScheduled() || !turn.isExpired(job))) {
         found.put(flows.getOrDefault(job.position(), ItemFlow.PLAIN), job);
       }
     }
@@ -192,7 +192,7 @@ public final class ParkedJobs {
     if (!unknown.isEmpty()) {
       Set<KeyHash> hashes = new HashSet<>(unknown);
       unknown.forEach(group -> hashes.add(group.twin()));
-      Map<KeyHash, KeyEntry> stored = moves.rows().keysFrom(KeyEntry.KEPT, hashes);
+      Map<KeyHash, KeyEntry> stored = turn.rows().keysFrom(KeyEntry.KEPT, hashes);
       unknown.forEach(
           group -> records.put(group, stored.getOrDefault(group, stored.get(group.twin()))));
     }
@@ -206,7 +206,7 @@ public final class ParkedJobs {
   private void delete(KeyHash group) {
     KeyEntry key = records.put(group, null);
     if (key != null) {
-      moves.changes().removeKey(key.hash());
+      turn.changes().removeKey(key.hash());
     }
   }
 }

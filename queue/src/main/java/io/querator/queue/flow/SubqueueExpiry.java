@@ -1,7 +1,7 @@
 package io.querator.queue.flow;
 
 import io.querator.queue.loop.ExpirySweep;
-import io.querator.queue.turn.ItemMoves;
+import io.querator.queue.turn.TurnContext;
 import io.querator.storage.item.Due;
 import io.querator.storage.item.DueRange;
 import io.querator.storage.item.ItemHead;
@@ -31,41 +31,41 @@ public final class SubqueueExpiry {
   }
 
   /// Scans one page if that is due. Must be called before the turn writes any row.
-  public void step(ItemMoves moves) {
-    if (moves.now() < sweep.nextStep()) {
+  public void step(TurnContext turn) {
+    if (turn.now() < sweep.nextStep()) {
       return;
     }
     if (sweep.begin()) {
-      rest = new PositionRange(moves.memory().marks().subqueues(), moves.memory().nextNotReady());
-      after = moves.memory().chains.hasKeptItems() ? Due.FIRST_SUBQUEUE : null;
+      rest = new PositionRange(turn.memory().marks().subqueues(), turn.memory().nextNotReady());
+      after = turn.memory().chains.hasKeptItems() ? Due.FIRST_SUBQUEUE : null;
     }
-    int max = Math.min(PAGE_ROWS, moves.memory().limits.chunkItems());
+    int max = Math.min(PAGE_ROWS, turn.memory().limits.chunkItems());
     List<ItemHead> page =
-        after == null ? moves.rows().heads(rest, max) : pageAfter(after, max, moves);
-    if (!moves.settings().pauses().tenants().isEmpty()) {
-      moves.rows().tenants().readNames(page.stream().filter(moves.rows()::waits).toList());
+        after == null ? turn.rows().heads(rest, max) : pageAfter(after, max, turn);
+    if (!turn.settings().pauses().tenants().isEmpty()) {
+      turn.rows().tenants().readNames(page.stream().filter(turn.rows()::waits).toList());
     }
-    moves.holds().prefetch(page, moves.now());
+    turn.holds().prefetch(page, turn.now());
     boolean found = false;
     for (ItemHead head : page) {
-      if (head.isKeyed() && moves.rows().waits(head)) {
-        if (deadLetterIfExpired(head, moves)) {
+      if (head.isKeyed() && turn.rows().waits(head)) {
+        if (deadLetterIfExpired(head, turn)) {
           found = true;
         } else {
-          sweep.watch(moves.expiry(head));
+          sweep.watch(turn.expiry(head));
         }
       }
       rest = new PositionRange(head.position() + 1, rest.to());
     }
-    sweep.end(page.size() < max, found, moves.now());
+    sweep.end(page.size() < max, found, turn.now());
   }
 
-  private List<ItemHead> pageAfter(Due from, int max, ItemMoves moves) {
+  private List<ItemHead> pageAfter(Due from, int max, TurnContext turn) {
     if (from.dueAt() > Subqueue.LAST) {
       return List.of();
     }
     List<ItemHead> page =
-        moves.rows().firsts(List.of(new DueRange(from, Subqueue.LAST)), max).getFirst();
+        turn.rows().firsts(List.of(new DueRange(from, Subqueue.LAST)), max).getFirst();
     if (!page.isEmpty()) {
       // Rows that were added during the round are skipped, so that a growing subqueue ends too.
       ItemHead last = page.getLast();
@@ -79,14 +79,14 @@ public final class SubqueueExpiry {
   /// room for, is left to a later turn.
   ///
   /// @return whether the row was dead-lettered
-  static boolean deadLetterIfExpired(ItemHead head, ItemMoves moves) {
-    if (moves.changes().writes(head.position())
-        || moves.changes().isFull()
-        || !moves.diesOfExpiry(head)) {
+  static boolean deadLetterIfExpired(ItemHead head, TurnContext turn) {
+    if (turn.changes().writes(head.position())
+        || turn.changes().isFull()
+        || !turn.diesOfExpiry(head)) {
       return false;
     }
-    moves.memory().flow().remove(head);
-    moves.expire(head);
+    turn.memory().flow().remove(head);
+    turn.expire(head);
     return true;
   }
 }

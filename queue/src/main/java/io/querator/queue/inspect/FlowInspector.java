@@ -10,7 +10,7 @@ import io.querator.queue.inspect.Lineup.GroupWait;
 import io.querator.queue.inspect.Lineup.Tally;
 import io.querator.queue.inspect.Lineup.TenantPlace;
 import io.querator.queue.memory.PartitionMemory;
-import io.querator.queue.turn.ItemMoves;
+import io.querator.queue.turn.TurnContext;
 import io.querator.storage.item.ItemFlow;
 import io.querator.storage.item.ItemHead;
 import io.querator.storage.item.Subqueue;
@@ -21,17 +21,17 @@ import java.util.stream.Stream;
 /// Answers the questions of [PartitionInspector] about tenants, groups and limits. It runs at most
 /// three queries to look up names, and never reads payloads.
 public final class FlowInspector {
-  private final ItemMoves moves;
+  private final TurnContext turn;
   private final FlowControl flow;
   private final TenantInspector tenants;
   private final GroupInspector groups;
 
-  /// @param moves the current turn of a partition that [has flow control][PartitionMemory#hasFlow]
-  FlowInspector(ItemMoves moves) {
-    this.moves = moves;
-    flow = moves.memory().flow();
-    tenants = new TenantInspector(moves, flow);
-    groups = new GroupInspector(moves, flow);
+  /// @param turn the current turn of a partition that [has flow control][PartitionMemory#hasFlow]
+  FlowInspector(TurnContext turn) {
+    this.turn = turn;
+    flow = turn.memory().flow();
+    tenants = new TenantInspector(turn, flow);
+    groups = new GroupInspector(turn, flow);
   }
 
   Lineup lineup() {
@@ -52,22 +52,22 @@ public final class FlowInspector {
   /// Returns the queue limit that blocks leases. A partition without a part of the limits has a
   /// paused throttle, which is reported as the limit itself.
   private Brake queueBrake() {
-    Brake brake = Brake.of(flow.throttle, moves.now());
-    Cause limit = moves.settings().flow().limit().maxLeased() > 0 ? Cause.MAX_LEASED : Cause.RATE;
+    Brake brake = Brake.of(flow.throttle, turn.now());
+    Cause limit = turn.settings().flow().limit().maxLeased() > 0 ? Cause.MAX_LEASED : Cause.RATE;
     return brake.cause() == Cause.PAUSED ? new Brake(limit, 0) : brake;
   }
 
   /// Locates a waiting item that has a tenant or group. Returns empty for any other item.
   Optional<ItemLocation> locate(ItemId id) {
-    return Optional.ofNullable(moves.rows().heads(List.of(id.position())).get(id.position()))
-        .filter(head -> id.names(head) && head.isKeyed() && moves.rows().waits(head))
+    return Optional.ofNullable(turn.rows().heads(List.of(id.position())).get(id.position()))
+        .filter(head -> id.names(head) && head.isKeyed() && turn.rows().waits(head))
         .map(this::locate);
   }
 
   private ItemLocation locate(ItemHead head) {
     long number = head.subqueue();
     ItemFlow names =
-        moves.rows().flows(List.of(head.position())).getOrDefault(head.position(), ItemFlow.PLAIN);
+        turn.rows().flows(List.of(head.position())).getOrDefault(head.position(), ItemFlow.PLAIN);
     List<TenantPlace> tenant =
         Stream.ofNullable(flow.subqueues.findBacklog(number))
             .map(backlog -> tenants.place(backlog, names.tenant()))

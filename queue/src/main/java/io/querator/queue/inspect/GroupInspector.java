@@ -10,7 +10,7 @@ import io.querator.queue.inspect.Lineup.GroupWait;
 import io.querator.queue.inspect.Lineup.Tally;
 import io.querator.queue.memory.Lease;
 import io.querator.queue.suspend.Suspension;
-import io.querator.queue.turn.ItemMoves;
+import io.querator.queue.turn.TurnContext;
 import io.querator.storage.item.ItemFlow;
 import io.querator.storage.item.ItemHead;
 import io.querator.storage.item.Subqueue;
@@ -24,7 +24,7 @@ import org.jspecify.annotations.Nullable;
 
 /// Reports which items block their groups. Owned by the partition loop; lives for one turn, and
 /// changes nothing.
-record GroupInspector(ItemMoves moves, FlowControl flow) {
+record GroupInspector(TurnContext turn, FlowControl flow) {
   /// Only this many of the oldest blocked groups are compared to find those with the most attempts.
   private static final int COMPARED_MAX = 500;
 
@@ -52,7 +52,7 @@ record GroupInspector(ItemMoves moves, FlowControl flow) {
             .limit(Lineup.NAMED_MAX)
             .toList();
     Map<Long, ItemFlow> names =
-        moves.rows().flows(blockers.stream().map(one -> one.head.position()).toList());
+        turn.rows().flows(blockers.stream().map(one -> one.head.position()).toList());
     return blockers.stream()
         .map(one -> waitFor(one, names.getOrDefault(one.head.position(), ItemFlow.PLAIN)))
         .toList();
@@ -63,7 +63,7 @@ record GroupInspector(ItemMoves moves, FlowControl flow) {
         .flatMap(subqueue -> flow.groups.leasedBehind(subqueue, Long.MIN_VALUE).stream())
         .min(Comparator.comparingLong(flow.groups::place))
         .map(position -> {
-          Lease lease = moves.memory().leases.get(position);
+          Lease lease = turn.memory().leases.get(position);
           ItemHead head = lease.head(position);
           return new Blocker(key, head, head.attempts(), lease.client, lease.deadline);
         });
@@ -71,7 +71,7 @@ record GroupInspector(ItemMoves moves, FlowControl flow) {
 
   private Optional<Blocker> delayed(long key) {
     return flow.groups.markers(Subqueue.of(Subqueue.PRIORITY_NORMAL, key)).stream()
-        .filter(marker -> marker.until() > moves.now())
+        .filter(marker -> marker.until() > turn.now())
         .max(Comparator.comparingLong(GroupHeadMarker::until))
         .map(marker ->
             new Blocker(key, marker.head(), marker.head().attempts() + 1, null, marker.until()));
@@ -89,10 +89,10 @@ record GroupInspector(ItemMoves moves, FlowControl flow) {
     return new GroupWait(
         names.tenant(),
         names.group(),
-        ItemId.of(moves.memory().key(), blocker.head),
+        ItemId.of(turn.memory().key(), blocker.head),
         blocker.attempt,
         blocker.client,
-        Math.max(0, blocker.until - moves.now()),
+        Math.max(0, blocker.until - turn.now()),
         new Tally(behind, waiting.more()),
         suspension(blocker.head));
   }
@@ -102,7 +102,7 @@ record GroupInspector(ItemMoves moves, FlowControl flow) {
     return head.isQueued()
         ? flow.groups.suspended.at(position)
         : Suspension.ofDelayed(
-            head, requireNonNull(moves.chain().extras(List.of(position)).get(position)).chain());
+            head, requireNonNull(turn.chain().extras(List.of(position)).get(position)).chain());
   }
 
   /// Counts the waiting rows of a subqueue.

@@ -5,7 +5,7 @@ import io.querator.queue.QueueSettings;
 import io.querator.queue.memory.Lease;
 import io.querator.queue.memory.PartitionMemory;
 import io.querator.queue.memory.PriorityBacklog;
-import io.querator.queue.turn.ItemMoves;
+import io.querator.queue.turn.TurnContext;
 import io.querator.storage.item.ItemHead;
 import io.querator.storage.item.Position;
 import io.querator.storage.item.StoredItem;
@@ -20,16 +20,16 @@ public final class PartitionInspector {
   /// The most clients that [#holders] returns.
   private static final int HOLDERS_MAX = 100;
 
-  private final ItemMoves moves;
+  private final TurnContext turn;
   private final PartitionMemory memory;
   private final QueueSettings settings;
   private final long now;
 
-  public PartitionInspector(ItemMoves moves) {
-    this.moves = moves;
-    memory = moves.memory();
-    settings = moves.settings();
-    now = moves.now();
+  public PartitionInspector(TurnContext turn) {
+    this.turn = turn;
+    memory = turn.memory();
+    settings = turn.settings();
+    now = turn.now();
   }
 
   /// Returns the clients that have leases, the one with the oldest lease first.
@@ -56,7 +56,7 @@ public final class PartitionInspector {
   }
 
   public Lineup lineup() {
-    return memory.hasFlow() ? new FlowInspector(moves).lineup() : Lineup.NONE;
+    return memory.hasFlow() ? new FlowInspector(turn).lineup() : Lineup.NONE;
   }
 
   public ItemLocation locate(ItemId id) {
@@ -97,7 +97,7 @@ public final class PartitionInspector {
     }
     ItemLocation unknown = new ItemLocation.NotInMemory(known);
     return memory.hasFlow() && !Position.isReady(position)
-        ? new FlowInspector(moves).locate(id).orElse(unknown)
+        ? new FlowInspector(turn).locate(id).orElse(unknown)
         : unknown;
   }
 }

@@ -12,7 +12,7 @@ import io.querator.queue.inspect.Lineup.TenantPlace;
 import io.querator.queue.memory.Lease;
 import io.querator.queue.memory.LeaseTable;
 import io.querator.queue.memory.PriorityBacklog;
-import io.querator.queue.turn.ItemMoves;
+import io.querator.queue.turn.TurnContext;
 import io.querator.storage.item.Due;
 import io.querator.storage.item.DueRange;
 import io.querator.storage.item.ItemFlow;
@@ -30,7 +30,7 @@ import java.util.stream.Stream;
 
 /// Reports the order in which tenants are served, and what blocks them. Owned by the partition
 /// loop; lives for one turn, and changes nothing.
-record TenantInspector(ItemMoves moves, FlowControl flow) {
+record TenantInspector(TurnContext turn, FlowControl flow) {
   /// With more leased items than this, the search for a tenant's oldest lease is skipped as too
   /// slow.
   private static final int LEASED_MAX = 20_000;
@@ -110,7 +110,7 @@ record TenantInspector(ItemMoves moves, FlowControl flow) {
     }
     return tenant.throttle.room() > 0
         ? new Brake(Cause.GROUPS, 0)
-        : Brake.of(tenant.throttle, moves.now());
+        : Brake.of(tenant.throttle, turn.now());
   }
 
   private Tally tally(TenantBacklog backlog) {
@@ -121,7 +121,7 @@ record TenantInspector(ItemMoves moves, FlowControl flow) {
     if (!backlog.hasPlain) {
       return tally;
     }
-    PriorityBacklog plain = moves.memory().backlogs.of(Subqueue.of(backlog.priority));
+    PriorityBacklog plain = turn.memory().backlogs.of(Subqueue.of(backlog.priority));
     return tally.and(new Tally(plain.window.size(), plain.hasBeyond()));
   }
 
@@ -144,9 +144,9 @@ record TenantInspector(ItemMoves moves, FlowControl flow) {
                             Subqueue.lastOfTenant(backlog.number()))));
       }
     }
-    moves.rows().firsts(unread, 1).forEach(rows::addAll);
+    turn.rows().firsts(unread, 1).forEach(rows::addAll);
     Map<Long, String> names = new HashMap<>(Map.of(0L, ""));
-    Map<Long, ItemFlow> flows = moves.rows().flows(rows.stream().map(ItemHead::position).toList());
+    Map<Long, ItemFlow> flows = turn.rows().flows(rows.stream().map(ItemHead::position).toList());
     for (ItemHead row : rows) {
       ItemFlow named = flows.get(row.position());
       if (named != null) {
@@ -164,11 +164,11 @@ record TenantInspector(ItemMoves moves, FlowControl flow) {
             .filter(backlog -> brake(backlog.tenant).cause() == Cause.MAX_LEASED)
             .map(backlog -> backlog.tenant.key)
             .collect(Collectors.toSet());
-    LeaseTable leases = moves.memory().leases;
+    LeaseTable leases = turn.memory().leases;
     if (full.isEmpty() || leases.items() > LEASED_MAX) {
       return Map.of();
     }
-    PartitionInspector inspector = new PartitionInspector(moves);
+    PartitionInspector inspector = new PartitionInspector(turn);
     Map<Long, Holder> longest = new HashMap<>();
     leases.forEach(head -> {
       long tenant = head.tenant();
@@ -176,7 +176,7 @@ record TenantInspector(ItemMoves moves, FlowControl flow) {
         Lease lease = leases.get(head.position());
         longest.merge(
             tenant,
-            new Holder(lease.client, moves.now() - inspector.since(lease)),
+            new Holder(lease.client, turn.now() - inspector.since(lease)),
             (one, other) -> one.heldMicros() < other.heldMicros() ? other : one);
       }
     });

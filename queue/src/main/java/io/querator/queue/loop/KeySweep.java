@@ -1,6 +1,6 @@
 package io.querator.queue.loop;
 
-import io.querator.queue.turn.ItemMoves;
+import io.querator.queue.turn.TurnContext;
 import io.querator.storage.state.KeyEntry;
 import io.querator.storage.state.KeyKind;
 import java.util.List;
@@ -39,16 +39,16 @@ public final class KeySweep {
   ///
   /// @param prune deletes keys of the page, and returns how many. By chance, the page can also have
   ///   keys of other kinds
-  public void step(ItemMoves moves, ToIntFunction<List<KeyEntry>> prune) {
-    if (moves.now() < sweep.nextStep()) {
+  public void step(TurnContext turn, ToIntFunction<List<KeyEntry>> prune) {
+    if (turn.now() < sweep.nextStep()) {
       return;
     }
     if (sweep.begin()) {
       after = kind.start();
     }
-    List<KeyEntry> page = moves.rows().keysAfter(after, pageKeys);
+    List<KeyEntry> page = turn.rows().keysAfter(after, pageKeys);
     int deleted = prune.applyAsInt(page);
     after = page.isEmpty() ? after : page.getLast();
-    sweep.end(page.size() < pageKeys, ExpirySweep.isWorthwhile(deleted, pageKeys), moves.now());
+    sweep.end(page.size() < pageKeys, ExpirySweep.isWorthwhile(deleted, pageKeys), turn.now());
   }
 }

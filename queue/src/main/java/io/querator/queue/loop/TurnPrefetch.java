@@ -13,7 +13,7 @@ import io.querator.queue.chain.FollowUp;
 import io.querator.queue.flow.affinity.ArrivalKeys;
 import io.querator.queue.flow.dedup.ItemIdentity;
 import io.querator.queue.memory.PartitionMemory;
-import io.querator.queue.turn.ItemMoves;
+import io.querator.queue.turn.TurnContext;
 import io.querator.storage.PartitionStore;
 import io.querator.storage.item.ItemChain;
 import io.querator.storage.item.ItemContent;
@@ -109,7 +109,7 @@ public record TurnPrefetch(
       case AddCommand.Import(var imports, _) ->
           imports.forEach(item -> {
             if (!item.sourceId().isEmpty()) {
-              keys.unfiltered.add(ItemMoves.sourceKey(item.sourceId()));
+              keys.unfiltered.add(TurnContext.sourceKey(item.sourceId()));
             }
             addUniqueKey(item.content(), keys);
           });
@@ -119,7 +119,7 @@ public record TurnPrefetch(
               .forEach(one -> {
                 switch (one.reason()) {
                   case DEAD_LETTER, REDRIVE, CRON_RUN -> {
-                    keys.unfiltered.add(ItemMoves.sourceKey(one.item().sourceId()));
+                    keys.unfiltered.add(TurnContext.sourceKey(one.item().sourceId()));
                     addUniqueKey(one.item().content(), keys);
                   }
                   case FOLLOW_UP -> addFollowUpKeys(one.item().content(), keys);
@@ -131,7 +131,7 @@ public record TurnPrefetch(
           dead.forEach(item -> {
             keys.unfiltered.addAll(ReceivedRecord.hashes(item.sourceId()));
             addUniqueKey(item.content(), keys);
-            keys.unfiltered.add(ItemMoves.sourceKey(item.sourceId()));
+            keys.unfiltered.add(TurnContext.sourceKey(item.sourceId()));
           });
       case AddCommand.AtAffinityKey<?> atAffinityKey -> {
         addKeys(atAffinityKey.brought(), keys);
@@ -144,7 +144,7 @@ public record TurnPrefetch(
       case AddCommand.FindAffinityKeys question -> keys.unfiltered.addAll(question.keys());
       case AddCommand.FindKey(var key) -> keys.unfiltered.add(key);
       case RemovalCommand.AwaitPurge(var sourceIds) ->
-          sourceIds.forEach(id -> keys.unfiltered.add(ItemMoves.sourceKey(id)));
+          sourceIds.forEach(id -> keys.unfiltered.add(TurnContext.sourceKey(id)));
       case LeaseCommand.Complete _,
           LeaseCommand.Retry _,
           LeaseCommand.Split _,

@@ -1,6 +1,6 @@
 package io.querator.queue.loop;
 
-import io.querator.queue.turn.ItemMoves;
+import io.querator.queue.turn.TurnContext;
 import io.querator.storage.state.LeaseRecord;
 import io.querator.storage.state.LeaseRecordKind;
 import io.querator.storage.state.StoredLease;
@@ -42,14 +42,14 @@ public final class VersionRecord {
   /// Replaces the stored record in the current turn.
   ///
   /// @return the id of the new record, which is unique within the partition for all time
-  public long write(long newVersion, ItemMoves moves) {
+  public long write(long newVersion, TurnContext turn) {
     version = newVersion;
     if (id != NOT_STORED) {
-      moves.changes().endLease(id);
+      turn.changes().endLease(id);
     }
-    long spare = moves.memory().nextLease();
-    id = moves.memory().nextLease();
-    moves.changes().lease(new LeaseRecord.Version(id, kind, spare, version).encode());
+    long spare = turn.memory().nextLease();
+    id = turn.memory().nextLease();
+    turn.changes().lease(new LeaseRecord.Version(id, kind, spare, version).encode());
     return id;
   }
 }

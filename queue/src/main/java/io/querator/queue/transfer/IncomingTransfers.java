@@ -10,7 +10,7 @@ import io.querator.queue.cron.RunItems;
 import io.querator.queue.flow.affinity.Admission;
 import io.querator.queue.flow.affinity.AffinityGuard;
 import io.querator.queue.turn.IncomingItems;
-import io.querator.queue.turn.ItemMoves;
+import io.querator.queue.turn.TurnContext;
 import io.querator.storage.item.ItemChain;
 import io.querator.storage.item.ItemExtra;
 import io.querator.storage.state.BatchDecision;
@@ -30,7 +30,7 @@ import org.jspecify.annotations.Nullable;
 
 /// The target's decisions in one turn: it accepts or declines each batch once, and stores that
 /// decision in the same commit as the items. Owned by the partition loop; lives for one turn.
-public record IncomingTransfers(ItemMoves moves, IncomingItems incoming, TransferTargets targets) {
+public record IncomingTransfers(TurnContext turn, IncomingItems incoming, TransferTargets targets) {
   /// How long a receipt stays after its last batch, if its sender no longer exists.
   private static final long ORPHAN_MICROS = TimeUnit.DAYS.toMicros(1);
 
@@ -39,31 +39,31 @@ public record IncomingTransfers(ItemMoves moves, IncomingItems incoming, Transfe
 
   /// @return the decision about the sender's latest batch, which may be a later one
   public BatchDecision accept(TransferCommand.Accept command) {
-    Map<TransferSender, TransferReceipt> receipts = moves.memory().transfers.receipts;
+    Map<TransferSender, TransferReceipt> receipts = turn.memory().transfers.receipts;
     TransferReceipt latest = receipts.get(command.sender());
     if (latest != null && isDecided(command.batch(), latest.decision())) {
       return latest.decision();
     }
-    long now = moves.now() + moves.memory().clockOffset;
+    long now = turn.now() + turn.memory().clockOffset;
     if (latest == null) {
-      removeOrphans(receipts, now - moves.memory().clock.hold().ignoredAt(moves.now()));
+      removeOrphans(receipts, now - turn.memory().clock.hold().ignoredAt(turn.now()));
     }
     TransferReceipt receipt = new TransferReceipt(command.sender(), decide(command), now);
     receipts.put(command.sender(), receipt);
-    moves.changes().putState(receipt.encode());
+    turn.changes().putState(receipt.encode());
     return receipt.decision();
   }
 
   /// @return the decision about the outbox's latest batch, which may be a later one
   public BatchDecision accept(TransferCommand.AcceptOutbox command) {
-    Map<String, BatchDecision> receipts = moves.memory().transfers.outboxReceipts;
+    Map<String, BatchDecision> receipts = turn.memory().transfers.outboxReceipts;
     BatchDecision latest = receipts.get(command.outbox());
     if (latest != null && isDecided(command.batch(), latest)) {
       return latest;
     }
     BatchDecision decision = decide(command);
     receipts.put(command.outbox(), decision);
-    moves.changes().putState(new OutboxReceipt(command.outbox(), decision).encode());
+    turn.changes().putState(new OutboxReceipt(command.outbox(), decision).encode());
     return decision;
   }
 
@@ -100,16 +100,16 @@ public record IncomingTransfers(ItemMoves moves, IncomingItems incoming, Transfe
     if (admission == null) {
       return Optional.of(add.get());
     }
-    return new AffinityGuard(moves, incoming)
+    return new AffinityGuard(turn, incoming)
         .take(new AddCommand.AtAffinityKey<>(admission, items), _ -> add.get())
         .map(BatchDecision.class::cast);
   }
 
   private BatchDecision add(TransferCommand.Accept command) {
     List<Transfer> transfers = command.transfers();
-    moves.cancels().parts().arriving(transfers);
+    turn.cancels().parts().arriving(transfers);
     incoming.prepare(transfers.stream().map(transfer -> transfer.item().content()));
-    RedriveArrivals redriven = new RedriveArrivals(moves, incoming, targets);
+    RedriveArrivals redriven = new RedriveArrivals(turn, incoming, targets);
     redriven.prefetch(
         transfers.stream()
             .filter(transfer -> transfer.reason() == Transfer.Reason.REDRIVE)
@@ -121,14 +121,13 @@ public record IncomingTransfers(ItemMoves moves, IncomingItems incoming, Transfe
     List<AddCommand.NewItem> followUps = new ArrayList<>();
     for (int i = 0; i < transfers.size(); i++) {
       TransferItem item = transfers.get(i).item();
-      if (!moves.memory().usesJobFormat() && ItemChain.needsJobFormat(item.content().extra())) {
-        moves.useJobFormat();
+      if (!turn.memory().usesJobFormat() && ItemChain.needsJobFormat(item.content().extra())) {
+        turn.useJobFormat();
       }
       switch (transfers.get(i).reason()) {
         case DEAD_LETTER -> {
-          if (!moves.memory().chains.isInUse()
-              && ItemChain.isRequiredPart(item.content().extra())) {
-            moves.chain().trackDepartures(); // Its join must learn if it is deleted or expires.
+          if (!turn.memory().chains.isInUse() && ItemChain.isRequiredPart(item.content().extra())) {
+            turn.chain().trackDepartures(); // Its join must learn if it is deleted or expires.
           }
           if (incoming.addTransferred(item) != null) {
             added.add(transfers.get(i));
@@ -146,20 +145,20 @@ public record IncomingTransfers(ItemMoves moves, IncomingItems incoming, Transfe
           if (RedriveNotice.is(item.content())) {
             notices.add(RedriveNotice.decode(item.content()));
           } else {
-            moves.chain().arrived(PartReport.decode(item.content()));
+            turn.chain().arrived(PartReport.decode(item.content()));
           }
         }
         case CRON_RUN -> {
-          CronRun.Ended run = new RunItems(moves, incoming).add(item);
+          CronRun.Ended run = new RunItems(turn, incoming).add(item);
           runs.add(new BatchDecision.Run(i, run.id().toString(), run.skipped()));
         }
       }
     }
     if (!followUps.isEmpty()) {
-      moves.chain().arrived(followUps, incoming);
+      turn.chain().arrived(followUps, incoming);
     }
     redriven.arrivedElsewhere(notices);
-    if (moves.memory().checkpoints.isInUse()) {
+    if (turn.memory().checkpoints.isInUse()) {
       discardCheckpoints(added);
     }
     return new BatchDecision(command.batch(), true, runs, refused);
@@ -175,7 +174,7 @@ public record IncomingTransfers(ItemMoves moves, IncomingItems incoming, Transfe
         origins.add(job.origin());
       }
     }
-    moves.checkpoints().discard(origins);
+    turn.checkpoints().discard(origins);
   }
 
   /// Each new sender removes old receipts of deleted senders, so that they cannot pile up.
@@ -188,7 +187,7 @@ public record IncomingTransfers(ItemMoves moves, IncomingItems incoming, Transfe
             .toList();
     for (TransferReceipt orphan : orphans) {
       receipts.remove(orphan.sender());
-      moves.changes().deleteState(orphan.key());
+      turn.changes().deleteState(orphan.key());
     }
   }
 }

@@ -10,8 +10,8 @@ import io.querator.queue.TransferCommand;
 import io.querator.queue.cron.CronRun;
 import io.querator.queue.memory.PartitionMemory;
 import io.querator.queue.transfer.legacy.LegacyDeliveries;
-import io.querator.queue.turn.ItemMoves;
 import io.querator.queue.turn.Turn;
+import io.querator.queue.turn.TurnContext;
 import io.querator.storage.PartitionKey;
 import io.querator.storage.item.Heads;
 import io.querator.storage.item.ItemHead;
@@ -44,19 +44,19 @@ public final class OutgoingTransfers {
   private static final long REJECTED_RETRY_MICROS = 30_000_000;
 
   private final Turn turn;
-  private final ItemMoves moves;
+  private final TurnContext turnContext;
   private final PartitionMemory memory;
   private final TransferState state;
   private final PartitionContext context;
   private final RefusedJobs refused;
 
-  public OutgoingTransfers(Turn turn, ItemMoves moves, PartitionContext context) {
+  public OutgoingTransfers(Turn turn, TurnContext turnContext, PartitionContext context) {
     this.turn = turn;
-    this.moves = moves;
+    this.turnContext = turnContext;
     this.context = context;
-    memory = moves.memory();
+    memory = turnContext.memory();
     state = memory.transfers;
-    refused = new RefusedJobs(moves);
+    refused = new RefusedJobs(turnContext);
   }
 
   /// Switches the partition to numbered batches, if all nodes know them. The switch is committed
@@ -67,27 +67,27 @@ public final class OutgoingTransfers {
     // The older protocol cannot refuse a job that is to be resumed.
     if (state.start == null && (memory.usesJobFormat() || context.transfers().supportsBatches())) {
       state.start = new TransferStart(position);
-      moves.changes().putState(state.start.encode());
+      turnContext.changes().putState(state.start.encode());
     }
   }
 
   /// Whether no batch for `target` is open.
   public boolean isSettled(PartitionKey target) {
-    moves.proveOwnership();
+    turnContext.proveOwnership();
     return memory.lanes.sendingTo(target).isEmpty();
   }
 
   /// Applies the result of the background task of a lane.
   public void apply(long dueAt, List<TransferEvent> events) {
     TransferLane lane = memory.lanes.lane(dueAt);
-    moves.cancels().parts().leaving(lane, events);
+    turnContext.cancels().parts().leaving(lane, events);
     // Dropping only the outdated batches could let the others overtake their rows.
     boolean outdated = events.stream().anyMatch(event -> isOutdated(lane, event));
     List<TransferEvent.Held> held = new ArrayList<>();
     for (TransferEvent event : events) {
       switch (event) {
         case TransferEvent.Loaded loaded -> load(lane, loaded);
-        case TransferEvent.Failed _ -> lane.notBefore = moves.now() + FAILED_RETRY_MICROS;
+        case TransferEvent.Failed _ -> lane.notBefore = turnContext.now() + FAILED_RETRY_MICROS;
         case TransferEvent.Routed routed -> {
           if (memory.lanes.sendingTo(routed.partition()).contains(lane.source())) {
             // The queue was replaced while this lane was routed, and the new one has its own lane.
@@ -99,9 +99,9 @@ public final class OutgoingTransfers {
         case TransferEvent.Answered answered -> answered(lane, answered);
         case TransferEvent.Held row -> held.add(row);
         case TransferEvent.Blocked(var position) ->
-            lane.pass.skip(position, moves.now() + RETRY_MICROS);
+            lane.pass.skip(position, turnContext.now() + RETRY_MICROS);
         case TransferEvent.Undeliverable(var position) ->
-            lane.pass.skip(position, moves.now() + REJECTED_RETRY_MICROS);
+            lane.pass.skip(position, turnContext.now() + REJECTED_RETRY_MICROS);
         case TransferEvent.Unavailable(var target) -> pause(lane, target, RETRY_MICROS);
         case TransferEvent.NoSuchQueue missing -> missing(lane, missing);
         case TransferEvent.LegacyDelivered delivered -> legacyDelivered(lane, delivered);
@@ -133,16 +133,16 @@ public final class OutgoingTransfers {
   /// Gives up the expired rows of a lane whose only target is unavailable, and ends its pass.
   private void expire(TransferLane lane) {
     List<ItemHead> expired =
-        lane.expired(memory.clock.hold().expiredBy(moves.now()), SourceRules.BATCH_ITEMS_MAX);
-    List<ItemHead> first = Heads.first(expired, moves.changes().movableBytes());
+        lane.expired(memory.clock.hold().expiredBy(turnContext.now()), SourceRules.BATCH_ITEMS_MAX);
+    List<ItemHead> first = Heads.first(expired, turnContext.changes().movableBytes());
     giveUp(lane, first, DropReason.EXPIRED);
     lane.pass.stopped = true;
-    lane.pass.retryBy(first.isEmpty() ? moves.now() + RETRY_MICROS : moves.now());
+    lane.pass.retryBy(first.isEmpty() ? turnContext.now() + RETRY_MICROS : turnContext.now());
   }
 
   private void giveUp(TransferLane lane, List<ItemHead> rows, DropReason reason) {
     rows.forEach(row -> lane.remove(row.position()));
-    moves.chain().undeliverable(rows, reason);
+    turnContext.chain().undeliverable(rows, reason);
   }
 
   /// Whether rows were deleted, or the dead-letter queue was changed, while they were routed.
@@ -153,7 +153,8 @@ public final class OutgoingTransfers {
   }
 
   private boolean isDeadQueue(TransferLane lane, String target) {
-    return lane.source() == TransferSource.DEAD && target.equals(moves.settings().deadQueue());
+    return lane.source() == TransferSource.DEAD
+        && target.equals(turnContext.settings().deadQueue());
   }
 
   private void open(TransferLane lane, TransferEvent.Routed routed) {
@@ -163,10 +164,10 @@ public final class OutgoingTransfers {
     List<Long> positions = routed.rows().stream().map(ItemHead::position).toList();
     TransferBatch batch =
         new TransferBatch(lane.source(), routed.queue(), routed.partition(), id, positions);
-    moves.changes().putState(batch.encode());
+    turnContext.changes().putState(batch.encode());
 
     TransferSender sender =
-        new TransferSender(moves.settings().queue(), memory.key(), lane.source());
+        new TransferSender(turnContext.settings().queue(), memory.key(), lane.source());
     TransferCommand.Accept offer =
         new TransferCommand.Accept(sender, id, routed.transfers(), routed.admission());
     lane.open(new OpenBatch(batch, routed.rows(), offer));
@@ -218,21 +219,21 @@ public final class OutgoingTransfers {
 
   private void failed(TransferLane lane, OpenBatch batch) {
     lane.pass.failed.add(batch);
-    lane.pass.retryBy(moves.now() + RETRY_MICROS);
+    lane.pass.retryBy(turnContext.now() + RETRY_MICROS);
     lane.waitsFor = batch.stored.queue();
     lane.pass.stopped |= isDeadQueue(lane, batch.stored.queue());
   }
 
   private void close(TransferLane lane, OpenBatch batch) {
     lane.close(batch);
-    moves.changes().deleteState(batch.stored.key());
+    turnContext.changes().deleteState(batch.stored.key());
   }
 
   /// Sends the rows of a rejected batch one at a time, and skips a row that was rejected alone.
   private void findRejectedRows(TransferLane lane, OpenBatch batch) {
     List<Long> positions = batch.stored.positions();
     if (positions.equals(lane.next(1).stream().map(ItemHead::position).toList())) {
-      lane.pass.skip(positions.getFirst(), moves.now() + REJECTED_RETRY_MICROS);
+      lane.pass.skip(positions.getFirst(), turnContext.now() + REJECTED_RETRY_MICROS);
     } else {
       lane.pass.singlyUpTo = Math.max(lane.pass.singlyUpTo, positions.getLast());
     }
@@ -243,10 +244,10 @@ public final class OutgoingTransfers {
     for (ItemHead row : rows) {
       lane.remove(row.position());
       if (!row.isItem()) {
-        moves.chain().delivered(row);
+        turnContext.chain().delivered(row);
         continue;
       }
-      moves.removeNotReady(row);
+      turnContext.removeNotReady(row);
       CronRun.Ended run = runs.get(row.position());
       if (run != null) {
         reportRun(row, run);
@@ -263,7 +264,7 @@ public final class OutgoingTransfers {
   }
 
   private void pause(TransferLane lane, String target, long micros) {
-    lane.pass.skipQueue(target, moves.now() + micros);
+    lane.pass.skipQueue(target, turnContext.now() + micros);
     lane.waitsFor = target;
     lane.pass.stopped |= isDeadQueue(lane, target);
   }

@@ -2,8 +2,8 @@ package io.querator.queue.transfer;
 
 import static java.util.Objects.requireNonNull;
 
-import io.querator.queue.turn.ItemMoves;
 import io.querator.queue.turn.Timeouts;
+import io.querator.queue.turn.TurnContext;
 import io.querator.storage.PartitionKey;
 import io.querator.storage.catalog.Redrive.Kept;
 import io.querator.storage.item.ItemExtra;
@@ -18,20 +18,20 @@ import java.util.Map;
 /// Returns the jobs that their queues could not resume to the dead-letter queue, and counts them
 /// for the redrive. Owned by the partition loop; lives for one turn.
 final class RefusedJobs {
-  private final ItemMoves moves;
+  private final TurnContext turn;
 
   /// The partition that has refused each row.
   private final Map<ItemHead, PartitionKey> targets = new LinkedHashMap<>();
 
-  RefusedJobs(ItemMoves moves) {
-    this.moves = moves;
+  RefusedJobs(TurnContext turn) {
+    this.turn = turn;
   }
 
   /// Takes a row out of its batch, so that it is not deleted with the rows that have arrived.
   void add(OpenBatch batch, int index) {
     ItemHead row = batch.rows.remove(batch.stored.positions().get(index));
     // A row that the lane has not loaded since a restart is sent and refused once more.
-    if (row != null && moves.memory().lanes.redriven.get(row.position()) != null) {
+    if (row != null && turn.memory().lanes.redriven.get(row.position()) != null) {
       targets.put(row, batch.stored.target());
     }
   }
@@ -44,11 +44,11 @@ final class RefusedJobs {
     List<ItemHead> rows =
         targets.keySet().stream().sorted(Comparator.comparingLong(ItemHead::position)).toList();
     Map<Long, ItemExtra> extras =
-        moves.chain().extras(rows.stream().map(ItemHead::position).toList());
+        turn.chain().extras(rows.stream().map(ItemHead::position).toList());
     // Earlier rows may be left from a redrive that was stopped.
     String redrive = redriveOf(requireNonNull(extras.get(rows.getLast().position())));
     Kept counts =
-        RefusedResumes.read(moves.chain().reader().store(), moves.memory().opened(), redrive);
+        RefusedResumes.read(turn.chain().reader().store(), turn.memory().opened(), redrive);
     for (ItemHead row : rows) {
       ItemExtra extra = requireNonNull(extras.get(row.position()));
       if (redriveOf(extra).equals(redrive)) {
@@ -57,8 +57,8 @@ final class RefusedJobs {
         counts = counts.plus(returned ? Kept.ONE_EXPIRED : Kept.ONE_DISPLACED);
       }
     }
-    if (!moves.memory().damage.has(RefusedResumes.KEY)) {
-      moves.changes().putState(new RefusedResumes(redrive, counts).encode());
+    if (!turn.memory().damage.has(RefusedResumes.KEY)) {
+      turn.changes().putState(new RefusedResumes(redrive, counts).encode());
     }
     time.refused(rows);
     targets.clear();

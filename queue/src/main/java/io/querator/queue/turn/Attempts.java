@@ -24,7 +24,7 @@ final class Attempts {
   /// An item that a pusher defers wakes at least this long before it expires.
   private static final long WAKE_MARGIN_MICROS = 1_000_000;
 
-  private final ItemMoves moves;
+  private final TurnContext turn;
   private final PartitionMemory memory;
   private final RandomGenerator random;
 
@@ -38,9 +38,9 @@ final class Attempts {
   }
 
   /// @param random for the back-off of retried items
-  Attempts(ItemMoves moves, RandomGenerator random) {
-    this.moves = moves;
-    this.memory = moves.memory();
+  Attempts(TurnContext turn, RandomGenerator random) {
+    this.turn = turn;
+    this.memory = turn.memory();
     this.random = random;
   }
 
@@ -49,7 +49,7 @@ final class Attempts {
     String cancelReason = memory.cancels.leases.reason(head.position());
     if (cancelReason != null && yieldsToCancel(end)) {
       endLeaseInPlace(head); // Other items of the lease may just have been released in place.
-      moves.cancel(head, cancelReason);
+      turn.cancel(head, cancelReason);
       return Fate.CANCELLED;
     }
     return switch (end) {
@@ -85,26 +85,26 @@ final class Attempts {
 
   private Fate complete(ItemHead head, Completion completion) {
     endLease(head);
-    moves.complete(head, completion);
+    turn.complete(head, completion);
     return Fate.ENDED;
   }
 
   private Fate split(ItemHead head, SplitRequest request) {
     endLease(head);
-    moves.split(head, request);
+    turn.split(head, request);
     return Fate.STAYS;
   }
 
   private Fate fail(ItemHead head, long retryAt, String error) {
     endFailedLease(head, error);
-    if (moves.settings().isLastAttempt(head.attempts())) {
+    if (turn.settings().isLastAttempt(head.attempts())) {
       return die(head, DropReason.ATTEMPTS_EXHAUSTED, error);
     }
     long readyAt =
         retryAt == LeaseCommand.RetryItem.BY_QUEUE
-            ? moves.now() + moves.settings().drawRetryDelay(head.attempts(), random)
+            ? turn.now() + turn.settings().drawRetryDelay(head.attempts(), random)
             : retryAt;
-    moves.requeue(head, head.attempts(), readyAt, error);
+    turn.requeue(head, head.attempts(), readyAt, error);
     return Fate.STAYS;
   }
 
@@ -115,28 +115,28 @@ final class Attempts {
 
   private void endFailedLease(ItemHead head, String error) {
     endLease(head);
-    moves.totals().retried++;
-    moves.chain().failed(head, error);
+    turn.totals().retried++;
+    turn.chain().failed(head, error);
   }
 
   private Fate expire(ItemHead head) {
     endLease(head);
-    moves.totals().leasesExpired++;
-    moves.chain().failed(head, ItemChain.Failure.LEASE_EXPIRED);
-    if (moves.settings().isExhausted(head.attempts())) {
+    turn.totals().leasesExpired++;
+    turn.chain().failed(head, ItemChain.Failure.LEASE_EXPIRED);
+    if (turn.settings().isExhausted(head.attempts())) {
       return die(head, DropReason.ATTEMPTS_EXHAUSTED, "");
     }
-    if (moves.isExpired(head)) {
+    if (turn.isExpired(head)) {
       return die(head, DropReason.EXPIRED, "");
     }
-    moves.requeueAfterExpiredLease(head);
+    turn.requeueAfterExpiredLease(head);
     return Fate.STAYS;
   }
 
   private Fate expireUncounted(ItemHead head) {
     endLease(head);
-    moves.totals().leasesExpired++;
-    moves.requeue(head, uncounted(head));
+    turn.totals().leasesExpired++;
+    turn.requeue(head, uncounted(head));
     return Fate.STAYS;
   }
 
@@ -147,8 +147,8 @@ final class Attempts {
   /// A delay that outlasts an item's expiry starts its `expire_timeout` again. A pusher keeps
   /// delaying the items of an endpoint that is down, so they would never expire.
   private Fate releaseWithinExpiry(ItemHead head, long delayMicros) {
-    long horizon = moves.now() + delayMicros + WAKE_MARGIN_MICROS;
-    long leftMicros = moves.expiry(head, horizon) - moves.now() - WAKE_MARGIN_MICROS;
+    long horizon = turn.now() + delayMicros + WAKE_MARGIN_MICROS;
+    long leftMicros = turn.expiry(head, horizon) - turn.now() - WAKE_MARGIN_MICROS;
     if (leftMicros > 0) {
       return release(head, Math.min(delayMicros, leftMicros));
     }
@@ -157,15 +157,15 @@ final class Attempts {
   }
 
   private Fate release(ItemHead head, long delayMicros) {
-    memory.releases.add(head.position(), moves.changes());
+    memory.releases.add(head.position(), turn.changes());
     if (delayMicros > 0) {
       endLease(head);
-      moves.requeue(head, uncounted(head), moves.now() + delayMicros, "");
-    } else if (!head.hasGroup() && moves.checkpoints().existFor(head)) {
+      turn.requeue(head, uncounted(head), turn.now() + delayMicros, "");
+    } else if (!head.hasGroup() && turn.checkpoints().existFor(head)) {
       // A job with checkpoints gets a new id, so that its former worker cannot write any more.
       // Other items of the lease may just have been released in place.
       endLeaseInPlace(head);
-      moves.requeue(head, uncounted(head));
+      turn.requeue(head, uncounted(head));
     } else {
       return putBack(head);
     }
@@ -179,7 +179,7 @@ final class Attempts {
   private Fate putBack(ItemHead head) {
     endLeaseInPlace(head);
     if (memory.isCleared(head) || head.hasGroup()) {
-      moves.requeue(head, uncounted(head));
+      turn.requeue(head, uncounted(head));
     } else if (head.isKeyed()) {
       memory.flow().add(head.withAttempts(uncounted(head)));
     } else {
@@ -190,12 +190,12 @@ final class Attempts {
 
   private Fate delete(ItemHead head) {
     endLease(head);
-    moves.removeReady(head);
+    turn.removeReady(head);
     return Fate.ENDED;
   }
 
   private Fate die(ItemHead head, DropReason reason, String error) {
-    moves.deadLetter(head, reason, error);
+    turn.deadLetter(head, reason, error);
     return Fate.ENDED;
   }
 
@@ -207,8 +207,8 @@ final class Attempts {
   /// Ends the lease of an item that will be deleted or moved. The lease's row can be deleted later.
   private void endLease(ItemHead head) {
     Lease ended = leave(head);
-    if (ended != null && !moves.changes().dropLease(ended.id)) {
-      memory.endedLeases.add(ended.id, moves.now());
+    if (ended != null && !turn.changes().dropLease(ended.id)) {
+      memory.endedLeases.add(ended.id, turn.now());
     }
   }
 
@@ -218,7 +218,7 @@ final class Attempts {
   private void endLeaseInPlace(ItemHead head) {
     Lease ended = leave(head);
     if (ended != null) {
-      moves.changes().endLease(ended.id);
+      turn.changes().endLease(ended.id);
     }
   }
 
@@ -230,7 +230,7 @@ final class Attempts {
       memory.touchRange();
     }
     Lease lease = memory.leases.get(head.position());
-    moves.trail.leaseEnded(head, lease);
+    turn.trail.leaseEnded(head, lease);
     memory.chains.watches.leaseEnded(head.position());
     memory.cancels.leases.leaseEnded(head.position());
     if (memory.hasFlow()) {

@@ -22,14 +22,14 @@ import org.jspecify.annotations.Nullable;
 
 /// Executes [JobCommand.RunNow]: an item is treated as if its delay had just ended. Owned by the
 /// partition loop; lives for one command.
-record EarlyRuns(Turn turn, ItemMoves moves, RemovalCommands rows) {
+record EarlyRuns(Turn turn, TurnContext turnContext, RemovalCommands rows) {
   JobCommand.Skipped run(JobCommand.RunNow command) {
     List<ItemId> skipped = new ArrayList<>();
     List<ItemId> joins = new ArrayList<>();
     List<ItemHead> scheduled = new ArrayList<>();
     Set<ItemId> ids = new LinkedHashSet<>(command.ids());
     Map<Long, JobPhase> phases =
-        moves.phases().of(ids.stream().flatMap(id -> Stream.ofNullable(find(id))).toList());
+        turnContext.phases().of(ids.stream().flatMap(id -> Stream.ofNullable(find(id))).toList());
     for (ItemId id : ids) {
       ItemHead head = find(id);
       JobPhase phase = head == null ? null : phases.get(head.position());
@@ -44,8 +44,8 @@ record EarlyRuns(Turn turn, ItemMoves moves, RemovalCommands rows) {
         endGroupDelay(head);
       }
     }
-    List<ItemHead> first = Heads.first(scheduled, moves.changes().movableByCommand());
-    moves.hasDeferred |= first.size() < scheduled.size();
+    List<ItemHead> first = Heads.first(scheduled, turnContext.changes().movableByCommand());
+    turnContext.hasDeferred |= first.size() < scheduled.size();
     wake(first);
     return new JobCommand.Skipped(skipped, joins);
   }
@@ -57,23 +57,23 @@ record EarlyRuns(Turn turn, ItemMoves moves, RemovalCommands rows) {
     delayed.stream().filter(ItemHead::isQueued).forEach(this::endGroupDelay);
     List<ItemHead> scheduled = delayed.stream().filter(ItemHead::isScheduled).toList();
     if (scheduled.size() > 1
-        && Heads.sizeBytes(scheduled) > moves.memory().limits.turnSize().bytes()) {
-      moves.changes().markTooLarge();
+        && Heads.sizeBytes(scheduled) > turnContext.memory().limits.turnSize().bytes()) {
+      turnContext.changes().markTooLarge();
     }
     wake(scheduled);
   }
 
   private @Nullable ItemHead find(ItemId id) {
     ItemHead head =
-        id.partition().equals(moves.memory().key()) ? rows.unleased(id.position()) : null;
+        id.partition().equals(turnContext.memory().key()) ? rows.unleased(id.position()) : null;
     return head != null && id.names(head) ? head : null;
   }
 
   private void endGroupDelay(ItemHead head) {
-    PartitionMemory memory = moves.memory();
+    PartitionMemory memory = turnContext.memory();
     GroupHeadMarker delay = memory.hasFlow() ? memory.flow().groups.delayOf(head.position()) : null;
     if (delay != null) {
-      memory.flow().endDelay(delay, moves.changes());
+      memory.flow().endDelay(delay, turnContext.changes());
       memory.chains.watches.changed(head.position());
     }
   }
@@ -83,11 +83,13 @@ record EarlyRuns(Turn turn, ItemMoves moves, RemovalCommands rows) {
         turn.subqueuesOf(() -> scheduled.stream().mapToLong(ItemHead::position).sorted().toArray());
     Set<Long> ahead = suspendedAheadOfClock(scheduled);
     for (ItemHead head : scheduled) {
-      if (moves.memory().delayed.remove(head.position()) == null) {
-        moves.memory().touchRange();
+      if (turnContext.memory().delayed.remove(head.position()) == null) {
+        turnContext.memory().touchRange();
       }
       turn.time()
-          .wake(ahead.contains(head.position()) ? head.withExpireAt(moves.now()) : head, subqueues);
+          .wake(
+              ahead.contains(head.position()) ? head.withExpireAt(turnContext.now()) : head,
+              subqueues);
     }
   }
 
@@ -95,18 +97,18 @@ record EarlyRuns(Turn turn, ItemMoves moves, RemovalCommands rows) {
   /// suspended item stores the start of its wait as its expiry time, and gets a new expiry time
   /// only if that has passed. May block.
   private Set<Long> suspendedAheadOfClock(List<ItemHead> scheduled) {
-    if (!moves.memory().chains.isInUse()) {
+    if (!turnContext.memory().chains.isInUse()) {
       return Set.of();
     }
     List<ItemHead> candidates =
         scheduled.stream()
             .filter(head ->
                 head.attempts() == 0
-                    && moves.now() < head.expireAt()
+                    && turnContext.now() < head.expireAt()
                     && head.expireAt() <= head.delayedUntil())
             .toList();
     Set<Long> positions = new HashSet<>();
-    moves
+    turnContext
         .chain()
         .withExtras(
             candidates,

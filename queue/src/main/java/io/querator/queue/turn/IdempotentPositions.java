@@ -22,15 +22,15 @@ public final class IdempotentPositions {
   /// @param first the position of the first item
   /// @param scheduled how many of the items were stored as delayed
   public static KeyEntry entry(
-      AddCommand.RequestKey key, List<NewItem> items, long first, int scheduled, ItemMoves moves) {
+      AddCommand.RequestKey key, List<NewItem> items, long first, int scheduled, TurnContext turn) {
     return IdempotencyRecord.encode(
         key.key(),
         key.request(),
-        moves.memory().keyMinute(moves.now()),
+        turn.memory().keyMinute(turn.now()),
         first,
         items.size(),
         delayed(items, scheduled),
-        moves.memory().placedAt(moves.now()));
+        turn.memory().placedAt(turn.now()));
   }
 
   /// If the time of some items had already come, the record cannot say which ones were delayed.

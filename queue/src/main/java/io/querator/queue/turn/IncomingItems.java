@@ -36,7 +36,7 @@ import org.jspecify.annotations.Nullable;
 /// Adds produced, imported and transferred items to the partition. It recognizes repeated requests
 /// by their rows in the `key` table. Owned by the partition loop; lives for one turn.
 public final class IncomingItems {
-  private final ItemMoves moves;
+  private final TurnContext turn;
   private final PartitionMemory memory;
   private final TurnPrefetch prefetch;
 
@@ -47,24 +47,24 @@ public final class IncomingItems {
   private long lastSubqueue = ItemHead.READY;
   private ItemFlow lastFlow = ItemFlow.PLAIN;
 
-  IncomingItems(ItemMoves moves, TurnPrefetch prefetch) {
-    this.moves = moves;
-    this.memory = moves.memory();
+  IncomingItems(TurnContext turn, TurnPrefetch prefetch) {
+    this.turn = turn;
+    this.memory = turn.memory();
     this.prefetch = prefetch;
   }
 
   /// Returns the key with this hash, including this turn's changes, or null. A stored key is found
   /// only if it was prefetched.
   public @Nullable KeyEntry known(KeyHash hash) {
-    KeyEntry added = moves.changes().added(hash);
+    KeyEntry added = turn.changes().added(hash);
     if (added != null) {
       return added;
     }
-    return moves.changes().removes(hash) ? null : prefetch.keys().get(hash);
+    return turn.changes().removes(hash) ? null : prefetch.keys().get(hash);
   }
 
   boolean isImported(String sourceId) {
-    return known(ItemMoves.sourceKey(sourceId)) != null;
+    return known(TurnContext.sourceKey(sourceId)) != null;
   }
 
   public ItemIdentity identity(NewItem item) {
@@ -81,17 +81,17 @@ public final class IncomingItems {
     List<NewItem> items = produce.newItems();
     prepare(items.stream().map(NewItem::content));
     List<ItemId> ids = produce.wantsIds() ? new ArrayList<>(items.size()) : List.of();
-    long createdAt = Math.max(moves.now(), produce.arrivedAt());
+    long createdAt = Math.max(turn.now(), produce.arrivedAt());
     if (produce.hasUnique()) {
-      UniqueProduce unique = new UniqueProduce(moves, this, items);
+      UniqueProduce unique = new UniqueProduce(turn, this, items);
       Produced answer = unique.add(createdAt);
       if (key != null) {
         int scheduled = (int) items.stream().filter(this::isScheduled).count();
-        new UniqueAnswers(moves, produce, key).write(answer, scheduled, unique.localIds());
+        new UniqueAnswers(turn, produce, key).write(answer, scheduled, unique.localIds());
       }
       return answer;
     }
-    long placedAt = memory.placedAt(moves.now());
+    long placedAt = memory.placedAt(turn.now());
     long first = 0;
     int scheduled = 0;
     for (NewItem item : items) {
@@ -102,9 +102,9 @@ public final class IncomingItems {
         ids.add(ItemId.of(memory.key(), placedAt, position));
       }
     }
-    moves.totals().produced += items.size();
+    turn.totals().produced += items.size();
     if (key != null) {
-      moves.changes().addKey(IdempotentPositions.entry(key, items, first, scheduled, moves));
+      turn.changes().addKey(IdempotentPositions.entry(key, items, first, scheduled, turn));
     }
     return produce.wantsIds() ? new Produced(Produced.Result.ADDED, ids) : Produced.ADDED;
   }
@@ -112,7 +112,7 @@ public final class IncomingItems {
   /// Returns the result of a produce whose idempotency key is already stored as `entry`.
   public Produced repeated(KeyEntry entry, AddCommand.Produce produce, AddCommand.RequestKey key) {
     return produce.hasUnique()
-        ? new UniqueAnswers(moves, produce, key).read(entry)
+        ? new UniqueAnswers(turn, produce, key).read(entry)
         : Produced.seen(entry, memory.key(), produce, key);
   }
 
@@ -141,7 +141,7 @@ public final class IncomingItems {
 
   /// Returns the first time for which a new item is stored as delayed, and not as waiting.
   public long earliestScheduled() {
-    return moves.now() + ItemMoves.IMMEDIATE_MICROS + 1;
+    return turn.now() + TurnContext.IMMEDIATE_MICROS + 1;
   }
 
   private boolean isScheduled(NewItem item) {
@@ -152,13 +152,13 @@ public final class IncomingItems {
   private long subqueue(ItemContent content) {
     long hashed = hashedSubqueue(content);
     String tenant = lastFlow.tenant();
-    return tenant.isEmpty() ? hashed : moves.rows().tenants().subqueue(hashed, tenant);
+    return tenant.isEmpty() ? hashed : turn.rows().tenants().subqueue(hashed, tenant);
   }
 
   /// Reads the tenant numbers for all `contents` at once, instead of one query per tenant.
   public void prepare(Stream<ItemContent> contents) {
     if (memory.hasFlow()) {
-      moves.rows().tenants().prepare(contents.map(content -> ItemExtra.waitsWith(content.extra())));
+      turn.rows().tenants().prepare(contents.map(content -> ItemExtra.waitsWith(content.extra())));
     }
   }
 
@@ -180,8 +180,7 @@ public final class IncomingItems {
   ///
   /// @param createdAt in the past if the item replaces an existing item
   public ItemHead insert(NewItem item, long createdAt) {
-    return moves
-        .chain()
+    return turn.chain()
         .aliases
         .insert(
             item.content(),
@@ -190,22 +189,22 @@ public final class IncomingItems {
   }
 
   private ItemHead insertRow(NewItem item, long createdAt) {
-    long expireMicros = moves.settings().expireMicros();
+    long expireMicros = turn.settings().expireMicros();
     return isScheduled(item)
         ? insertScheduled(item, createdAt, item.enqueueAt() + expireMicros)
         : insertQueued(
-            item.content(), createdAt, Math.max(createdAt, moves.now()) + expireMicros, "");
+            item.content(), createdAt, Math.max(createdAt, turn.now()) + expireMicros, "");
   }
 
   private ItemHead insertScheduled(NewItem item, long createdAt, long expireAt) {
     long subqueue = hashedSubqueue(item.content()); // Enables subqueues, for when it is due.
-    moves.pin(subqueue, item.enqueueAt(), 0);
+    turn.pin(subqueue, item.enqueueAt(), 0);
     long position = memory.nextNotReady();
-    long placedAt = memory.placedAt(moves.now());
+    long placedAt = memory.placedAt(turn.now());
     ItemHead head =
         new ItemHead(position, placedAt, createdAt, expireAt, item.enqueueAt(), 0, 0, "")
             .sizedFor(item.content());
-    moves.changes().insert(new StoredItem(head, item.content()));
+    turn.changes().insert(new StoredItem(head, item.content()));
     memory.delayed.add(head);
     memory.counts.addScheduled(head);
     rememberUniqueKey(head);
@@ -215,7 +214,7 @@ public final class IncomingItems {
   /// Lets later duplicates find the item whose subqueue was looked up last.
   private void rememberUniqueKey(ItemHead head) {
     if (!lastFlow.uniqueKey().isEmpty()) {
-      UniqueKeys.remember(UniqueRecord.hash(lastFlow), head, 0, moves, this);
+      UniqueKeys.remember(UniqueRecord.hash(lastFlow), head, 0, turn, this);
     }
   }
 
@@ -224,7 +223,7 @@ public final class IncomingItems {
     long dueAt = subqueue(content);
     long before = memory.backlogs.of(dueAt).tail();
     long position = memory.nextPosition(dueAt);
-    long placedAt = memory.placedAt(moves.now());
+    long placedAt = memory.placedAt(turn.now());
     ItemHead head =
         new ItemHead(position, placedAt, createdAt, expireAt, dueAt, 0, 0, sourceId)
             .sizedFor(content);
@@ -235,13 +234,13 @@ public final class IncomingItems {
   /// @param before the tail of the item's priority backlog before `head` got its position
   private void insertQueued(ItemHead head, ItemContent content, long before) {
     StoredItem item = new StoredItem(head, content);
-    moves.changes().insert(item);
+    turn.changes().insert(item);
     memory.counts.add(head);
     if (!head.isKeyed()) {
       memory.backlogs.of(head.subqueue()).append(item, before);
       return;
     }
-    moves.rows().written(head);
+    turn.rows().written(head);
     rememberUniqueKey(head);
     if (memory.flow().add(head)) {
       memory.flow().contents.offer(item);
@@ -252,7 +251,7 @@ public final class IncomingItems {
   ///
   /// @return for each item its new row, or empty if it was skipped
   List<Optional<ItemHead>> imported(AddCommand.Import command) {
-    long createdAt = Math.max(moves.now(), command.arrivedAt());
+    long createdAt = Math.max(turn.now(), command.arrivedAt());
     List<Optional<ItemHead>> answers = new ArrayList<>(command.imports().size());
     TreeMap<Long, List<ItemHead>> byDeadline = new TreeMap<>();
     prepare(command.imports().stream().map(ImportItem::content));
@@ -263,21 +262,20 @@ public final class IncomingItems {
         continue;
       }
       ItemHead head =
-          moves
-              .chain()
+          turn.chain()
               .aliases
               .insert(item.content(), createdAt, content -> imported(item, content, createdAt));
       answers.add(Optional.of(head));
-      if (item.leaseDeadline() > moves.now()) {
+      if (item.leaseDeadline() > turn.now()) {
         byDeadline.computeIfAbsent(item.leaseDeadline(), _ -> new ArrayList<>()).add(head);
       }
       if (named) {
-        moves.rememberSource(item.sourceId(), head.position());
+        turn.rememberSource(item.sourceId(), head.position());
       }
     }
     byDeadline.forEach((deadline, heads) -> {
       memory.leases.budget().force(heads.size());
-      moves.beginLease(new Lease(memory.nextLease(), "", moves.now(), deadline, false, heads));
+      turn.beginLease(new Lease(memory.nextLease(), "", turn.now(), deadline, false, heads));
       if (memory.hasFlow()) {
         heads.forEach(memory.flow()::leased);
       }
@@ -292,22 +290,22 @@ public final class IncomingItems {
     ItemHead head =
         new ItemHead(
                 memory.nextPosition(dueAt),
-                memory.placedAt(moves.now()),
+                memory.placedAt(turn.now()),
                 createdAt,
                 item.expireAt() == ImportItem.NOT_GIVEN
-                    ? createdAt + moves.settings().expireMicros()
+                    ? createdAt + turn.settings().expireMicros()
                     : item.expireAt(),
                 dueAt,
                 item.attempts(),
                 item.maxAttempts(),
                 item.sourceId())
             .sizedFor(content);
-    if (item.leaseDeadline() > moves.now()) {
-      moves.changes().insert(new StoredItem(head, content));
+    if (item.leaseDeadline() > turn.now()) {
+      turn.changes().insert(new StoredItem(head, content));
       if (!Subqueue.isKeyed(dueAt)) {
         backlog.appendLeased(head.position(), before);
       } else {
-        moves.rows().written(head);
+        turn.rows().written(head);
       }
       memory.counts.add(head);
     } else {
@@ -323,20 +321,19 @@ public final class IncomingItems {
     if (isImported(item.sourceId())) {
       return null;
     }
-    long expireAt = moves.now() + moves.settings().expireMicros();
+    long expireAt = turn.now() + turn.settings().expireMicros();
     ItemHead head =
-        moves
-            .chain()
+        turn.chain()
             .aliases
             .insert(
                 item.content(),
-                moves.now(),
-                content -> insertQueued(content, moves.now(), expireAt, item.sourceId()));
-    moves.rememberSource(item.sourceId(), head.position());
+                turn.now(),
+                content -> insertQueued(content, turn.now(), expireAt, item.sourceId()));
+    turn.rememberSource(item.sourceId(), head.position());
     String origin =
-        moves.settings().keeping().keeps() ? ItemExtra.decode(item.content().extra()).origin() : "";
+        turn.settings().keeping().keeps() ? ItemExtra.decode(item.content().extra()).origin() : "";
     if (!origin.isEmpty()) {
-      moves.changes().addKey(new LocationRecord(head.position(), head.placedAt()).encode(origin));
+      turn.changes().addKey(new LocationRecord(head.position(), head.placedAt()).encode(origin));
     }
     return head;
   }

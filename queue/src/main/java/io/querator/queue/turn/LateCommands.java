@@ -20,7 +20,7 @@ import java.util.Set;
 /// It finds them through the [Trail], and reads only their own rows. Owned by the partition loop;
 /// lives for one command.
 final class LateCommands {
-  private final ItemMoves moves;
+  private final TurnContext turn;
   private final PartitionMemory memory;
   private final LeaseCommands leases;
   private final RemovalCommands removals;
@@ -31,9 +31,9 @@ final class LateCommands {
   /// By the ids of the command, the rows of the followed items that are waiting or delayed.
   private final Map<ItemId, ItemHead> waiting = new HashMap<>();
 
-  LateCommands(ItemMoves moves, LeaseCommands leases, RemovalCommands removals) {
-    this.moves = moves;
-    this.memory = moves.memory();
+  LateCommands(TurnContext turn, LeaseCommands leases, RemovalCommands removals) {
+    this.turn = turn;
+    this.memory = turn.memory();
     this.leases = leases;
     this.removals = removals;
   }
@@ -55,7 +55,7 @@ final class LateCommands {
   }
 
   private void completeWaiting(ItemHead head) {
-    if (!moves.defers(head)) {
+    if (!turn.defers(head)) {
       removals.completeUnleased(head);
     }
   }
@@ -98,7 +98,7 @@ final class LateCommands {
     }
     Lease lease = memory.leases.get(current.position());
     return lease.head(current.position()).hasGroup()
-        && moves.now() + extend.leaseMicros() < lease.deadline;
+        && turn.now() + extend.leaseMicros() < lease.deadline;
   }
 
   private List<ItemId> current(List<ItemId> ids) {
@@ -109,7 +109,7 @@ final class LateCommands {
   private void follow(List<ItemId> ids) {
     Map<ItemId, Long> unleased = new HashMap<>();
     for (ItemId id : leases.lost(ids)) {
-      long position = id.partition().equals(memory.key()) ? moves.trail.follow(id) : id.position();
+      long position = id.partition().equals(memory.key()) ? turn.trail.follow(id) : id.position();
       if (position == id.position()) {
         continue;
       }
@@ -121,10 +121,10 @@ final class LateCommands {
       }
     }
     if (!unleased.isEmpty()) {
-      Map<Long, ItemHead> heads = moves.rows().heads(unleased.values());
+      Map<Long, ItemHead> heads = turn.rows().heads(unleased.values());
       unleased.forEach((id, position) -> {
         ItemHead head = heads.get(position);
-        if (head != null && moves.rows().waits(head)) {
+        if (head != null && turn.rows().waits(head)) {
           waiting.put(id, head);
         }
       });

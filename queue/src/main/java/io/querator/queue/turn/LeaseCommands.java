@@ -27,16 +27,16 @@ final class LeaseCommands {
   /// Later changes to single items then rewrite only a small row.
   private static final int REST_MAX = 32;
 
-  private final ItemMoves moves;
+  private final TurnContext turn;
   private final PartitionMemory memory;
   private final Attempts attempts;
   private final List<Runnable> replies;
 
   /// @param replies actions that run after the turn is committed
-  LeaseCommands(ItemMoves moves, List<Runnable> replies) {
-    this.moves = moves;
-    this.memory = moves.memory();
-    this.attempts = moves.attempts();
+  LeaseCommands(TurnContext turn, List<Runnable> replies) {
+    this.turn = turn;
+    this.memory = turn.memory();
+    this.attempts = turn.attempts();
     this.replies = replies;
   }
 
@@ -63,7 +63,7 @@ final class LeaseCommands {
     Set<Lease> named = new LinkedHashSet<>();
     for (ItemId id : release.ids()) {
       ItemHead head = find(id);
-      if (head != null && !moves.defers(head)) {
+      if (head != null && !turn.defers(head)) {
         named.add(memory.leases.get(head.position()));
         attempts.end(head, new AttemptEnd.Released(release.delayMicros()));
       }
@@ -104,7 +104,7 @@ final class LeaseCommands {
   void endCancelled(List<ItemId> ids) {
     for (ItemId id : ids) {
       ItemHead head = find(id);
-      if (head != null && !mayComplete(id) && !moves.changes().isFilledByCommand()) {
+      if (head != null && !mayComplete(id) && !turn.changes().isFilledByCommand()) {
         attempts.end(head, new AttemptEnd.Completed(Completion.NONE));
       }
     }
@@ -119,7 +119,7 @@ final class LeaseCommands {
     for (ItemId id : ids) {
       ItemHead head = find(id);
       // There is no head if the lease has ended, or if the command lists the id twice.
-      if (head != null && !moves.defers(head)) {
+      if (head != null && !turn.defers(head)) {
         attempts.end(head, new AttemptEnd.Completed(completions.getOrDefault(id, Completion.NONE)));
       }
     }
@@ -133,7 +133,7 @@ final class LeaseCommands {
 
   private void retry(RetryItem item) {
     ItemHead head = find(item.id());
-    if (head != null && !moves.defers(head)) {
+    if (head != null && !turn.defers(head)) {
       attempts.end(
           head,
           item.dead()
@@ -167,13 +167,13 @@ final class LeaseCommands {
   /// Deletes `lease`. The caller must add new leases for its remaining items.
   private void end(Lease lease) {
     memory.leases.replace(lease);
-    moves.changes().endLease(lease.id);
+    turn.changes().endLease(lease.id);
   }
 
   /// Adds a lease on `heads` with the client and start time of `lease`, and the given `deadline`.
   private void addLease(Lease lease, long deadline, boolean exact, List<ItemHead> heads) {
     if (!heads.isEmpty()) {
-      moves.beginLease(
+      turn.beginLease(
           new Lease(memory.nextLease(), lease.client, lease.since, deadline, exact, heads));
     }
   }
@@ -192,7 +192,7 @@ final class LeaseCommands {
   /// Releases the leased items that follow a requeued item of their group, so that they cannot be
   /// completed before it.
   void releaseFollowers() {
-    for (long position : moves.takeFollowers()) {
+    for (long position : turn.takeFollowers()) {
       attempts.end(memory.leases.get(position).head(position), new AttemptEnd.Released(0));
     }
   }
@@ -201,7 +201,7 @@ final class LeaseCommands {
 
   List<Extended> extend(LeaseCommand.Extend extend) {
     boolean byQueue = extend.leaseMicros() == 0 && !extend.exact();
-    long micros = byQueue ? moves.settings().leaseMicros() : extend.leaseMicros();
+    long micros = byQueue ? turn.settings().leaseMicros() : extend.leaseMicros();
     Set<Long> wanted = new HashSet<>();
     Set<Lease> leases = new LinkedHashSet<>();
     for (ItemId id : extend.ids()) {
@@ -210,12 +210,11 @@ final class LeaseCommands {
         memory.chains.watches.progress(id.position(), extend.progress());
       }
     }
-    moves
-        .holds()
+    turn.holds()
         .prefetch(
             wanted.stream().map(position -> memory.leases.get(position).head(position)).toList(),
-            moves.now() + micros);
-    leases.forEach(lease -> extend(lease, wanted, moves.now() + micros, extend.exact()));
+            turn.now() + micros);
+    leases.forEach(lease -> extend(lease, wanted, turn.now() + micros, extend.exact()));
     return check(extend.ids());
   }
 
@@ -250,7 +249,7 @@ final class LeaseCommands {
     List<ItemHead> rest = new ArrayList<>();
     long cutAt = Long.MAX_VALUE;
     for (ItemHead head : memory.leases.held(lease)) {
-      long end = shortens ? until : Math.min(until, moves.expiry(head, until));
+      long end = shortens ? until : Math.min(until, turn.expiry(head, until));
       if ((end <= lease.deadline && !shortens) || !wanted.contains(head.position())) {
         rest.add(head);
       } else if (end < until) {

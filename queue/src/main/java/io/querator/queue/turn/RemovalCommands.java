@@ -29,14 +29,14 @@ import org.jspecify.annotations.Nullable;
 public final class RemovalCommands {
   private static final int PAGE_ROWS = 1_000;
 
-  private final ItemMoves moves;
+  private final TurnContext turn;
   private final PartitionMemory memory;
   private final Map<Long, ItemHead> stored;
 
   /// @param stored the rows that were prefetched for the turn's commands, by position
-  public RemovalCommands(ItemMoves moves, Map<Long, ItemHead> stored) {
-    this.moves = moves;
-    this.memory = moves.memory();
+  public RemovalCommands(TurnContext turn, Map<Long, ItemHead> stored) {
+    this.turn = turn;
+    this.memory = turn.memory();
     this.stored = stored;
   }
 
@@ -45,12 +45,12 @@ public final class RemovalCommands {
       return false; // A low-water mark cannot spare single rows.
     }
     if (clear.scheduled() && !clear.ready() && !clearSuspendedInGroups(clear)) {
-      moves.hasDeferred = true;
+      turn.hasDeferred = true;
       return true;
     }
     if (clear.ready()) {
       if (clear.leased()) {
-        memory.leases.leases().forEach(lease -> moves.changes().endLease(lease.id));
+        memory.leases.leases().forEach(lease -> turn.changes().endLease(lease.id));
         if (memory.hasFlow()) {
           memory.leases.forEach(head -> memory.flow().ended(head, Lease.BEFORE_MEMORY));
         }
@@ -59,14 +59,14 @@ public final class RemovalCommands {
         memory.chains.watches.leasesCleared();
         memory.cancels.leases.leasesCleared();
       }
-      memory.clearQueued(moves.changes());
+      memory.clearQueued(turn.changes());
     }
     if (clear.scheduled()) {
       memory.clearNotQueued();
       memory.chains.suspended.clearScheduled();
     }
     memory.chains.watches.allChanged();
-    moves.changes().lowWater(memory.lowWater());
+    turn.changes().lowWater(memory.lowWater());
     return true;
   }
 
@@ -95,7 +95,7 @@ public final class RemovalCommands {
     for (List<ItemHead> page :
         maySuspendGroups().gather(Gatherers.windowFixed(PAGE_ROWS)).toList()) {
       for (ItemHead job : covered(page, clear)) {
-        if (deleted++ == memory.limits.turnItems() || moves.defers(job)) {
+        if (deleted++ == memory.limits.turnItems() || turn.defers(job)) {
           return false;
         }
         deleteUnleased(job);
@@ -106,7 +106,7 @@ public final class RemovalCommands {
 
   /// Returns those of the items that `clear` deletes. May block.
   private List<ItemHead> covered(List<ItemHead> items, RemovalCommand.Clear clear) {
-    Map<Long, JobPhase> phases = moves.phases().of(items);
+    Map<Long, JobPhase> phases = turn.phases().of(items);
     return items.stream()
         .filter(item -> clear.covers(requireNonNull(phases.get(item.position())), item.hasGroup()))
         .toList();
@@ -117,7 +117,7 @@ public final class RemovalCommands {
     List<ItemHead> present = new ArrayList<>();
     for (ItemId id : page.ids()) {
       ItemHead head = stored.get(id.position());
-      if (head == null || moves.changes().takes(id.position())) {
+      if (head == null || turn.changes().takes(id.position())) {
         changed = true;
       } else if (memory.leases.holds(id.position()) || memory.marks().isLive(head)) {
         present.add(head);
@@ -127,7 +127,7 @@ public final class RemovalCommands {
       delete(ItemId.of(memory.key(), head));
       changed = true;
     }
-    return new RemovalCommand.ClearedPage(changed, memory.placedAt(moves.now()));
+    return new RemovalCommand.ClearedPage(changed, memory.placedAt(turn.now()));
   }
 
   boolean delete(RemovalCommand.Delete delete) {
@@ -142,25 +142,25 @@ public final class RemovalCommands {
 
   private void deleteDamaged(ItemId id) {
     ItemHead row = memory.damage.find(id);
-    if (row != null && !moves.changes().takes(row.position()) && !moves.defers(row)) {
-      moves.chain().deleteDamaged(row);
+    if (row != null && !turn.changes().takes(row.position()) && !turn.defers(row)) {
+      turn.chain().deleteDamaged(row);
       if (row.isUnfinished()) {
-        moves.forgetKeys(row);
+        turn.forgetKeys(row);
       }
     }
   }
 
   CancelResult cancel(JobCommand.Cancel cancel) {
-    return moves.cancels().cancel(cancel, stored);
+    return turn.cancels().cancel(cancel, stored);
   }
 
   RemovalCommand.Redriven redrive(RemovalCommand.Redrive redrive) {
     int sent = 0;
     for (RemovalCommand.RedriveItem item : redrive.redriven()) {
       ItemHead head = ready(item.id());
-      if (head != null && !moves.defers(head)) {
+      if (head != null && !turn.defers(head)) {
         takeFromWindow(head);
-        moves.redrive(head, item.to());
+        turn.redrive(head, item.to());
         sent++;
       }
     }
@@ -181,17 +181,17 @@ public final class RemovalCommands {
   private void delete(ItemId id) {
     long position = id.position();
     ItemHead row = stored.get(position);
-    if (row != null && moves.defers(row)) {
+    if (row != null && turn.defers(row)) {
       return;
     }
     ItemHead leased = memory.leases.find(id);
     if (leased != null) {
-      moves.attempts().end(leased, new AttemptEnd.Deleted());
+      turn.attempts().end(leased, new AttemptEnd.Deleted());
       return;
     }
 
-    if (row != null && row.isKept() && id.names(row) && !moves.changes().takes(position)) {
-      moves.chain().deleteKept(row);
+    if (row != null && row.isKept() && id.names(row) && !turn.changes().takes(position)) {
+      turn.chain().deleteKept(row);
       return;
     }
     ItemHead head = memory.leases.holds(position) ? null : unleased(position);
@@ -203,7 +203,7 @@ public final class RemovalCommands {
   /// Completes an item that is waiting or delayed.
   void completeUnleased(ItemHead head) {
     takeUnleased(head);
-    moves.complete(head, Completion.NONE);
+    turn.complete(head, Completion.NONE);
   }
 
   /// Removes a waiting or delayed item from the caches, so that it can be moved or deleted.
@@ -220,9 +220,9 @@ public final class RemovalCommands {
   void completeWaiting(int max) {
     int left = max;
     for (int priority = Subqueue.PRIORITY_FIRST; priority <= Subqueue.PRIORITY_LAST; priority++) {
-      for (; left > 0 && !moves.changes().isFull(); left--) {
+      for (; left > 0 && !turn.changes().isFull(); left--) {
         ItemHead head = memory.flow().first(priority);
-        if (head == null || moves.changes().writes(head.position())) {
+        if (head == null || turn.changes().writes(head.position())) {
           break;
         }
         completeUnleased(head);
@@ -240,7 +240,7 @@ public final class RemovalCommands {
 
   private void deleteReady(ItemHead head) {
     takeFromWindow(head);
-    moves.removeReady(head);
+    turn.removeReady(head);
   }
 
   void takeFromWindow(ItemHead head) {
@@ -264,16 +264,16 @@ public final class RemovalCommands {
         && memory.lanes.redriven.remove(position) == null) {
       memory.touchRange();
     }
-    moves.removeNotReady(head);
+    turn.removeNotReady(head);
     if (head.isScheduled()) {
-      moves.forgetSource(head);
+      turn.forgetSource(head);
     }
   }
 
   /// Returns the prefetched item at `position`, or null if it is missing, cleared, or already moved
   /// or deleted by this turn. It does not check whether the row is leased.
   @Nullable ItemHead unleased(long position) {
-    ItemHead head = moves.changes().takes(position) ? null : stored.get(position);
+    ItemHead head = turn.changes().takes(position) ? null : stored.get(position);
     return head != null && memory.marks().isLive(head) ? head : null;
   }
 }

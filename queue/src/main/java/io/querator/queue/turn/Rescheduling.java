@@ -20,7 +20,7 @@ import org.jspecify.annotations.Nullable;
 /// Executes [JobCommand.Reschedule]. An item is treated as if it had been produced for the new
 /// time, except that an item of a group that has already started stays first in its group. Owned by
 /// the partition loop; lives for one command.
-record Rescheduling(ItemMoves moves, RemovalCommands rows) {
+record Rescheduling(TurnContext turn, RemovalCommands rows) {
 
   /// What a move needs to know from an item's `extra`.
   private record Candidate(ItemHead head, ItemFlow flow, boolean hasStarted) {}
@@ -31,11 +31,11 @@ record Rescheduling(ItemMoves moves, RemovalCommands rows) {
     List<Candidate> candidates =
         read(skipped.stream().flatMap(id -> Stream.ofNullable(find(id))).toList());
     Map<KeyHash, KeyEntry> keys =
-        UniqueKeys.read(candidates.stream().map(Candidate::flow).toList(), moves);
-    long at = Math.max(command.at(), moves.now());
+        UniqueKeys.read(candidates.stream().map(Candidate::flow).toList(), turn);
+    long at = Math.max(command.at(), turn.now());
     for (Candidate item : candidates) {
-      skipped.remove(ItemId.of(moves.memory().key(), item.head));
-      if ((at > moves.now() || isDelayed(item.head)) && !moves.defers(item.head)) {
+      skipped.remove(ItemId.of(turn.memory().key(), item.head));
+      if ((at > turn.now() || isDelayed(item.head)) && !turn.defers(item.head)) {
         move(item, at, keys);
       }
     }
@@ -44,19 +44,18 @@ record Rescheduling(ItemMoves moves, RemovalCommands rows) {
 
   private @Nullable ItemHead find(ItemId id) {
     ItemHead head =
-        id.partition().equals(moves.memory().key()) ? rows.unleased(id.position()) : null;
+        id.partition().equals(turn.memory().key()) ? rows.unleased(id.position()) : null;
     return head != null && id.names(head) ? head : null;
   }
 
   /// Leaves out the items that cannot be moved.
   private List<Candidate> read(List<ItemHead> heads) {
     List<Candidate> candidates = new ArrayList<>();
-    moves
-        .chain()
+    turn.chain()
         .withExtras(
             heads,
             (head, extra) -> {
-              if (JobRules.reschedule(moves.phases().of(head, extra.chain()))) {
+              if (JobRules.reschedule(turn.phases().of(head, extra.chain()))) {
                 boolean hasStarted =
                     head.attempts() > 0
                         || extra.chain().step() > 0
@@ -76,19 +75,19 @@ record Rescheduling(ItemMoves moves, RemovalCommands rows) {
   }
 
   private boolean blocksGroup(ItemHead head) {
-    return head.hasGroup() && moves.memory().flow().groups.delayOf(head.position()) != null;
+    return head.hasGroup() && turn.memory().flow().groups.delayOf(head.position()) != null;
   }
 
   private void move(Candidate item, long at, Map<KeyHash, KeyEntry> keys) {
     ItemHead head = item.head;
     boolean hasMarker =
-        head.hasGroup() && moves.memory().flow().groups.place(head.position()) != head.position();
+        head.hasGroup() && turn.memory().flow().groups.place(head.position()) != head.position();
     rows.takeUnleased(head);
     if (hasMarker && item.hasStarted) {
-      moves.delayGroup(head, at);
+      turn.delayGroup(head, at);
     } else {
-      moves.pin(item.flow.subqueue(), at, 0);
-      UniqueKeys.rescheduled(item.flow, head, moves.reschedule(head, at), keys, moves);
+      turn.pin(item.flow.subqueue(), at, 0);
+      UniqueKeys.rescheduled(item.flow, head, turn.reschedule(head, at), keys, turn);
     }
   }
 }

@@ -20,7 +20,7 @@ import java.util.stream.Stream;
 /// available, and deletes cleared rows. Owned by the partition loop; lives for one turn.
 public final class Timeouts {
 
-  private final ItemMoves moves;
+  private final TurnContext turn;
   private final PartitionMemory memory;
   private final int rowsMax;
   private long sparedAfter = Long.MAX_VALUE;
@@ -28,9 +28,9 @@ public final class Timeouts {
   private boolean woken;
 
   /// @param rowsMax the most rows that timeouts may change in this turn
-  Timeouts(ItemMoves moves, int rowsMax) {
-    this.moves = moves;
-    this.memory = moves.memory();
+  Timeouts(TurnContext turn, int rowsMax) {
+    this.turn = turn;
+    this.memory = turn.memory();
     this.rowsMax = rowsMax;
   }
 
@@ -41,7 +41,7 @@ public final class Timeouts {
 
   /// Returns the positions of the rows that [#run] may wake, in ascending order.
   long[] waking() {
-    if (refused.isEmpty() && memory.delayed.firstDue() > moves.now()) {
+    if (refused.isEmpty() && memory.delayed.firstDue() > turn.now()) {
       return new long[0];
     }
     return Stream.concat(refused.stream(), due().stream())
@@ -55,13 +55,13 @@ public final class Timeouts {
   /// @param subqueues the target subqueue for each position from [#waking]. A row without an entry
   ///   becomes a ready row
   void run(Map<Long, Long> subqueues) {
-    memory.releases.removeStray(rowsLeft(), moves.changes());
+    memory.releases.removeStray(rowsLeft(), turn.changes());
     expireLeases();
     for (PriorityBacklog backlog : memory.backlogs.all()) {
       expireWindow(backlog);
     }
     refused.forEach(head -> wake(head, subqueues));
-    memory.delayed.takeDue(moves.now(), due().size()).forEach(head -> wake(head, subqueues));
+    memory.delayed.takeDue(turn.now(), due().size()).forEach(head -> wake(head, subqueues));
   }
 
   /// Whether this turn has moved due items, or items with expired leases, to a [PriorityBacklog].
@@ -71,27 +71,26 @@ public final class Timeouts {
 
   /// Returns the delayed items that are due and fit into this turn.
   private List<ItemHead> due() {
-    return memory.delayed.firstDue() > moves.now()
+    return memory.delayed.firstDue() > turn.now()
         ? List.of()
         : Heads.first(
-            memory.delayed.peekDue(moves.now(), rowsLeft()).toList(),
-            moves.changes().movableBytes());
+            memory.delayed.peekDue(turn.now(), rowsLeft()).toList(), turn.changes().movableBytes());
   }
 
   private int rowsLeft() {
-    return moves.changes().isFull() ? 0 : Math.max(0, rowsMax - moves.changes().rows());
+    return turn.changes().isFull() ? 0 : Math.max(0, rowsMax - turn.changes().rows());
   }
 
   void expireLeases() {
-    if (memory.leases.firstExpiry() > moves.now() || rowsLeft() == 0) {
+    if (memory.leases.firstExpiry() > turn.now() || rowsLeft() == 0) {
       return;
     }
-    List<ItemHead> lapsed = memory.leases.expired(Math.min(moves.now(), sparedAfter), rowsLeft());
+    List<ItemHead> lapsed = memory.leases.expired(Math.min(turn.now(), sparedAfter), rowsLeft());
     Set<Long> notBegun = memory.hasFlow() ? memory.flow().groups.followers(lapsed) : Set.of();
     Set<Long> groups = new HashSet<>();
     for (ItemHead head : lapsed) {
       // The items of a group expire together, because only the first has used an attempt.
-      if (moves.changes().isFull() && !groups.contains(head.subqueue())) {
+      if (turn.changes().isFull() && !groups.contains(head.subqueue())) {
         continue;
       }
       if (head.hasGroup()) {
@@ -99,7 +98,7 @@ public final class Timeouts {
       }
       AttemptEnd end =
           notBegun.contains(head.position()) ? new AttemptEnd.NotBegun() : new AttemptEnd.Expired();
-      boolean isRequeued = moves.attempts().end(head, end) == Attempts.Fate.STAYS;
+      boolean isRequeued = turn.attempts().end(head, end) == Attempts.Fate.STAYS;
       woken |= isRequeued && !head.isKeyed();
     }
   }
@@ -111,19 +110,19 @@ public final class Timeouts {
     }
     for (StoredItem item :
         backlog.window.takeExpired(
-            moves.now(), rowsLeft(), moves.changes().movableBytes(), moves::expiry)) {
+            turn.now(), rowsLeft(), turn.changes().movableBytes(), turn::expiry)) {
       backlog.released(item);
-      moves.expire(item.head());
+      turn.expire(item.head());
     }
   }
 
   /// Makes a delayed or returned item available. If its expiry time has passed meanwhile, it gets a
   /// full expire timeout again, because it could otherwise never be leased.
   void wake(ItemHead head, Map<Long, Long> subqueues) {
-    long now = moves.now();
+    long now = turn.now();
     long dueAt = subqueues.getOrDefault(head.position(), ItemHead.READY);
     woken |= !Subqueue.isKeyed(dueAt);
-    moves.wake(head, dueAt, head.expireAt() <= now ? now + moves.settings().expireMicros() : null);
+    turn.wake(head, dueAt, head.expireAt() <= now ? now + turn.settings().expireMicros() : null);
   }
 
   /// Dead-letters the expired rows that a background scan found beyond a window.
@@ -131,12 +130,12 @@ public final class Timeouts {
     for (ItemHead head : found) {
       boolean beyond = head.position() > memory.backlogs.of(head.subqueue()).windowEnd();
       // The queue may have been paused since the scan began.
-      if (!moves.changes().isFull()
+      if (!turn.changes().isFull()
           && beyond
           && !memory.isCleared(head)
-          && moves.diesOfExpiry(head)) {
+          && turn.diesOfExpiry(head)) {
         memory.touchRange();
-        moves.expire(head);
+        turn.expire(head);
       }
     }
   }
@@ -144,12 +143,12 @@ public final class Timeouts {
   /// Deletes the rows that were cleared, unless they are leased.
   public void removeGarbage(List<ItemHead> found) {
     for (ItemHead head : found) {
-      if (!moves.changes().isFull()
+      if (!turn.changes().isFull()
           && (memory.isCleared(head) || memory.cron.isObsolete(head))
           && !memory.leases.holds(head.position())) {
-        moves.chain().removed(head);
-        moves.changes().remove(head);
-        moves.forgetKeys(head);
+        turn.chain().removed(head);
+        turn.changes().remove(head);
+        turn.forgetKeys(head);
       }
     }
   }
@@ -167,11 +166,11 @@ public final class Timeouts {
   /// Deletes up to `max` dead items, because the queue no longer has a dead-letter queue.
   void removeDead(int max) {
     List<ItemHead> dead = memory.lanes.dead.first(Math.min(max, rowsLeft()));
-    for (ItemHead head : Heads.first(dead, moves.changes().deletableBytes())) {
+    for (ItemHead head : Heads.first(dead, turn.changes().deletableBytes())) {
       memory.lanes.dead.remove(head.position());
-      moves.discards(head);
-      moves.removeNotReady(head);
-      moves.countDropped(DropReason.DEAD_QUEUE_REMOVED);
+      turn.discards(head);
+      turn.removeNotReady(head);
+      turn.countDropped(DropReason.DEAD_QUEUE_REMOVED);
     }
   }
 }

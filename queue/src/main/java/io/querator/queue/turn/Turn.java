@@ -58,7 +58,7 @@ public final class Turn {
   private static final int EXTRAS_MAX = 1_000;
 
   private final PartitionStore store;
-  private final ItemMoves moves;
+  private final TurnContext turnContext;
   private final Timeouts time;
   private final IncomingItems incoming;
   private final LeaseCommands leased;
@@ -83,33 +83,33 @@ public final class Turn {
     this.store = store;
     this.context = context;
     memory.beginTurn(settings, now);
-    moves = new ItemMoves(store, memory, settings, totals, context, budget, now);
-    time = new Timeouts(moves, rowsMax);
-    incoming = new IncomingItems(moves, prefetch);
-    leased = new LeaseCommands(moves, replies);
-    removals = new RemovalCommands(moves, prefetch.heads());
+    turnContext = new TurnContext(store, memory, settings, totals, context, budget, now);
+    time = new Timeouts(turnContext, rowsMax);
+    incoming = new IncomingItems(turnContext, prefetch);
+    leased = new LeaseCommands(turnContext, replies);
+    removals = new RemovalCommands(turnContext, prefetch.heads());
   }
 
   public PartitionMemory memory() {
-    return moves.memory();
+    return turnContext.memory();
   }
 
   QueueSettings settings() {
-    return moves.settings();
+    return turnContext.settings();
   }
 
   ItemTotals totals() {
-    return moves.totals();
+    return turnContext.totals();
   }
 
   public TurnChanges changes() {
-    return moves.changes();
+    return turnContext.changes();
   }
 
   /// Returns how many dead items this turn deletes because there is no dead-letter queue, by
   /// reason.
   public Map<DropReason, Integer> dropped() {
-    return moves.dropped();
+    return turnContext.dropped();
   }
 
   public Timeouts time() {
@@ -117,21 +117,21 @@ public final class Turn {
   }
 
   CancelTurn cancels() {
-    return moves.cancels();
+    return turnContext.cancels();
   }
 
   public CronTurn cron() {
-    return new CronTurn(context, moves, incoming, replies);
+    return new CronTurn(context, turnContext, incoming, replies);
   }
 
   public OutgoingTransfers transfers() {
-    return new OutgoingTransfers(this, moves, context);
+    return new OutgoingTransfers(this, turnContext, context);
   }
 
   /// Decides which protocol carries the rows that this turn has queued for a transfer.
   void chooseTransferProtocol() {
-    if (moves.firstOutgoing != null) {
-      transfers().startBatchesAt(moves.firstOutgoing.position());
+    if (turnContext.firstOutgoing != null) {
+      transfers().startBatchesAt(turnContext.firstOutgoing.position());
     }
   }
 
@@ -142,7 +142,7 @@ public final class Turn {
 
   /// Sends all responses. Must be called only after the commit.
   public void release() {
-    moves.trail.commit();
+    turnContext.trail.commit();
     memory().chains.watches.signal();
     replies.forEach(Runnable::run);
   }
@@ -175,7 +175,7 @@ public final class Turn {
     for (int from = 0; from < positions.length; from += EXTRAS_MAX) {
       long[] page =
           Arrays.copyOfRange(positions, from, Math.min(positions.length, from + EXTRAS_MAX));
-      moves
+      turnContext
           .rows()
           .storedExtras(page)
           .forEach((position, extra) -> flows.put(position, ItemExtra.waitsWith(extra)));
@@ -187,8 +187,8 @@ public final class Turn {
   ///
   /// @return by position, the subqueues in which they will wait
   private Map<Long, Long> prepareWaking(Map<Long, ItemFlow> flows) {
-    moves.keysOfWaking = UniqueKeys.ofWaking(flows, moves);
-    TenantNumbers tenants = moves.rows().tenants();
+    turnContext.keysOfWaking = UniqueKeys.ofWaking(flows, turnContext);
+    TenantNumbers tenants = turnContext.rows().tenants();
     tenants.prepare(flows.values().stream());
     Map<Long, Long> subqueues = new HashMap<>();
     flows.forEach((position, flow) ->
@@ -201,20 +201,20 @@ public final class Turn {
   /// @param subqueues see [Timeouts#run]
   void advanceTime(Map<Long, Long> subqueues) {
     if (memory().hasFlow()) {
-      memory().flow().expiry.step(moves);
-      memory().flow().groupKeys.step(moves);
-      memory().flow().uniqueKeys.step(moves);
-      memory().flow().pins.step(moves);
+      memory().flow().expiry.step(turnContext);
+      memory().flow().groupKeys.step(turnContext);
+      memory().flow().uniqueKeys.step(turnContext);
+      memory().flow().pins.step(turnContext);
     }
-    if (memory().checkpoints.nextStep() <= moves.now()) {
-      moves.checkpoints().sweep();
+    if (memory().checkpoints.nextStep() <= turnContext.now()) {
+      turnContext.checkpoints().sweep();
     }
-    moves.chain().advanceTime(context.transfers());
+    turnContext.chain().advanceTime(context.transfers());
     cancelUndelivered();
     time.run(subqueues);
     leased.releaseFollowers();
-    moves.cancels().parts().sweep();
-    if (memory().cron.nextStep() <= moves.now()) {
+    turnContext.cancels().parts().sweep();
+    if (memory().cron.nextStep() <= turnContext.now()) {
       cron().runDue();
     }
     rewriteOutdatedLeases();
@@ -229,7 +229,7 @@ public final class Turn {
       }
     }
     if (!concerned.isEmpty()) {
-      moves.checkpoints().prepare(concerned);
+      turnContext.checkpoints().prepare(concerned);
     }
   }
 
@@ -242,19 +242,21 @@ public final class Turn {
 
   /// See [ChainTurn#finish].
   public void finishChains() {
-    moves.chain().finish(incoming, complete -> new EarlyRuns(this, moves, removals).run(complete));
+    turnContext
+        .chain()
+        .finish(incoming, complete -> new EarlyRuns(this, turnContext, removals).run(complete));
   }
 
   /// See [ChainTurn#finishAssignment].
   void finishAssignment() {
-    moves.chain().finishAssignment(incoming);
+    turnContext.chain().finishAssignment(incoming);
   }
 
   /// Writes affinity pins and updates which items are leasable. Must be called after the commands.
   void catchUp() {
     if (memory().hasFlow()) {
-      memory().flow().pins.write(moves);
-      memory().flow().catchUp(moves.rows());
+      memory().flow().pins.write(turnContext);
+      memory().flow().catchUp(turnContext.rows());
     }
   }
 
@@ -270,7 +272,7 @@ public final class Turn {
     changes().beginCommand();
     R value = value(submission.remaining());
     leased.releaseFollowers();
-    if (moves.hasDeferred) {
+    if (turnContext.hasDeferred) {
       unfinished.add(submission);
       replies.add(() -> submission.partlyDone(value));
     } else {
@@ -284,11 +286,11 @@ public final class Turn {
     return unfinished;
   }
 
-  /// See [ItemMoves#discards]. May block.
+  /// See [TurnContext#discards]. May block.
   void checkDiscardedRows() {
-    List<ItemHead> rows = moves.discarded;
+    List<ItemHead> rows = turnContext.discarded;
     for (int from = 0; from < rows.size(); from += EXTRAS_MAX) {
-      moves
+      turnContext
           .chain()
           .withExtras(rows.subList(from, Math.min(rows.size(), from + EXTRAS_MAX)), (_, _) -> {});
     }
@@ -297,7 +299,7 @@ public final class Turn {
   /// Reserves the memory that the store needs for the commit. May block.
   public void reserveForCommit() {
     if (changes().movedBytes() > 0 && !changes().isTooLarge() && store.limits().readsMovedRows()) {
-      moves.budget().reserve(MemoryPool.costOf(changes().movedBytes()));
+      turnContext.budget().reserve(MemoryPool.costOf(changes().movedBytes()));
     }
   }
 
@@ -310,16 +312,16 @@ public final class Turn {
           case AddCommand.Produce produce -> incoming.produce(produce);
           case AddCommand.Import imported -> incoming.imported(imported);
           case TransferCommand.Accept accept ->
-              new IncomingTransfers(moves, incoming, context.transfers()).accept(accept);
+              new IncomingTransfers(turnContext, incoming, context.transfers()).accept(accept);
           case TransferCommand.AcceptOutbox accept ->
-              new IncomingTransfers(moves, incoming, context.transfers()).accept(accept);
+              new IncomingTransfers(turnContext, incoming, context.transfers()).accept(accept);
           case TransferCommand.IsSettled(var target) -> transfers().isSettled(target);
           case TransferCommand.LegacyTakeDead dead ->
-              new LegacyArrivals(moves, incoming, context.transfers()).take(dead);
+              new LegacyArrivals(turnContext, incoming, context.transfers()).take(dead);
           case AddCommand.AtAffinityKey<?> atAffinityKey ->
-              new AffinityGuard(moves, incoming).take(atAffinityKey, this::value);
+              new AffinityGuard(turnContext, incoming).take(atAffinityKey, this::value);
           case AddCommand.FindAffinityKeys question ->
-              new AffinityGuard(moves, incoming).find(question);
+              new AffinityGuard(turnContext, incoming).find(question);
           case AddCommand.FindKey(var key) -> Optional.ofNullable(incoming.known(key));
           case LeaseCommand.Complete complete when complete.follow() -> late().complete(complete);
           case LeaseCommand.Complete complete -> leased.complete(complete);
@@ -328,25 +330,25 @@ public final class Turn {
           case JobCommand.JoinsInGroups _ -> memory().chains.suspended.joinsInGroups();
           case JobCommand.ReportBlocked(var blocked) -> memory().chains.suspended.report(blocked);
           case JobCommand.FailParts(var reports) -> {
-            reports.forEach(moves.chain()::arrived);
+            reports.forEach(turnContext.chain()::arrived);
             yield true;
           }
-          case JobCommand.Checkpoints<?>(var request) -> moves.checkpoints().answer(request);
+          case JobCommand.Checkpoints<?>(var request) -> turnContext.checkpoints().answer(request);
           case TransferCommand.Cursors _ -> memory().chains.cursors();
           case LeaseCommand.Retry retry -> leased.retry(retry);
           case LeaseCommand.Release release -> leased.release(release);
           case LeaseCommand.Extend extend -> extend(extend);
           case LeaseCommand.CheckLeases(var ids) -> leased.check(ids);
           case JobCommand.Cancel cancel -> removals.cancel(cancel);
-          case JobCommand.CancelParts parts -> moves.cancels().parts().accept(parts);
+          case JobCommand.CancelParts parts -> turnContext.cancels().parts().accept(parts);
           case LeaseCommand.Next next -> leased.next(next);
           case LeaseCommand.GiveBack lease -> leased.giveBack(lease);
           case InspectCommand.Describe describe -> leased.describe(describe);
           case InspectCommand.KeptRows(var forTenant) ->
-              moves.memory().chains.tenants.describe(forTenant);
-          case InspectCommand.Holders _ -> new PartitionInspector(moves).holders();
-          case InspectCommand.WhoIsNext _ -> new PartitionInspector(moves).lineup();
-          case InspectCommand.Locate(var id) -> new PartitionInspector(moves).locate(id);
+              turnContext.memory().chains.tenants.describe(forTenant);
+          case InspectCommand.Holders _ -> new PartitionInspector(turnContext).holders();
+          case InspectCommand.WhoIsNext _ -> new PartitionInspector(turnContext).lineup();
+          case InspectCommand.Locate(var id) -> new PartitionInspector(turnContext).locate(id);
           case ControlCommand.Schedules<?>(var request) -> cron().answer(request);
           case RemovalCommand.Clear clear -> removals.clear(clear);
           case RemovalCommand.ClearPage page -> removals.clear(page);
@@ -357,15 +359,15 @@ public final class Turn {
                   .purge()
                   .filter(_ -> sourceIds.stream().anyMatch(incoming::isImported));
           case JobCommand.Reschedule reschedule ->
-              new Rescheduling(moves, removals).run(reschedule);
-          case JobCommand.RunNow run -> new EarlyRuns(this, moves, removals).run(run);
+              new Rescheduling(turnContext, removals).run(reschedule);
+          case JobCommand.RunNow run -> new EarlyRuns(this, turnContext, removals).run(run);
           case RemovalCommand.Delete delete -> removals.delete(delete);
           case RemovalCommand.Redrive redrive -> removals.redrive(redrive);
           case TransferCommand.LegacyForgetDead(var keys) -> {
-            keys.forEach(moves.changes()::removeKey);
+            keys.forEach(turnContext.changes()::removeKey);
             yield true;
           }
-          case ControlCommand.ChangePart(var change) -> memory().limit.change(change, moves);
+          case ControlCommand.ChangePart(var change) -> memory().limit.change(change, turnContext);
           // The loop and its maintenance execute these.
           case ControlCommand.Configure _, TransferCommand.WakeDead _, ControlCommand.Reload _ ->
               true;
@@ -382,46 +384,46 @@ public final class Turn {
   }
 
   private LateCommands late() {
-    return new LateCommands(moves, leased, removals);
+    return new LateCommands(turnContext, leased, removals);
   }
 
   public void lowWater(LowWater mark) {
-    moves.changes().lowWater(mark);
+    turnContext.changes().lowWater(mark);
   }
 
   // For the LeaseAssigner
 
-  /// See [ItemMoves#beginLease].
+  /// See [TurnContext#beginLease].
   void beginLease(Lease lease) {
-    moves.beginLease(lease);
+    turnContext.beginLease(lease);
   }
 
   /// See [ChainTurn#withCounts].
   List<StoredItem> withCounts(List<StoredItem> items) {
-    return moves.chain().withCounts(items);
+    return turnContext.chain().withCounts(items);
   }
 
   /// See [CheckpointTurn#withFlags].
   List<StoredItem> withCheckpointFlags(List<StoredItem> items) {
-    return moves.checkpoints().withFlags(items);
+    return turnContext.checkpoints().withFlags(items);
   }
 
   /// See [TurnRows#withContents].
   List<StoredItem> withContents(List<StoredItem> items) {
-    return moves.rows().withContents(items);
+    return turnContext.rows().withContents(items);
   }
 
   boolean isExpired(ItemHead head) {
-    return moves.isExpired(head);
+    return turnContext.isExpired(head);
   }
 
   /// Returns the deadline of a lease that starts at `assignedAt`.
   long leaseDeadline(long assignedAt) {
-    return assignedAt + moves.settings().leaseMicros();
+    return assignedAt + turnContext.settings().leaseMicros();
   }
 
   /// Returns null in a partition without flow control, where the oldest ready row is always next.
   @Nullable NextItemSelector nextItems() {
-    return memory().hasFlow() ? new NextItemSelector(moves) : null;
+    return memory().hasFlow() ? new NextItemSelector(turnContext) : null;
   }
 }

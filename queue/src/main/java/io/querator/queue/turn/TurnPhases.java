@@ -15,7 +15,7 @@ import java.util.Map;
 /// one turn.
 ///
 /// The rows must be items or kept records that are still at their positions.
-public record TurnPhases(ItemMoves moves) {
+public record TurnPhases(TurnContext turn) {
   /// For a row whose `extra` the caller has read.
   public JobPhase of(ItemHead row, ItemChain chain) {
     return JobPhase.of(row, chain, hold(row));
@@ -28,10 +28,9 @@ public record TurnPhases(ItemMoves moves) {
 
   /// Returns the phases by position. Blocks if one of them depends on a row's `extra`.
   public Map<Long, JobPhase> of(List<ItemHead> rows) {
-    boolean maySuspend = moves.memory().chains.isInUse();
+    boolean maySuspend = turn.memory().chains.isInUse();
     Map<Long, ItemChain> chains =
-        moves
-            .chain()
+        turn.chain()
             .chains(
                 rows.stream()
                     .filter(row ->
@@ -45,7 +44,7 @@ public record TurnPhases(ItemMoves moves) {
   }
 
   private Hold hold(ItemHead row) {
-    PartitionMemory memory = moves.memory();
+    PartitionMemory memory = turn.memory();
     long position = row.position();
     if (memory.leases.holds(position)) {
       return memory.cancels.leases.isCancelled(position) ? Hold.CANCELLED_LEASE : Hold.LEASE;

@@ -2,7 +2,7 @@ package io.querator.service.join;
 
 import io.querator.queue.DropReason;
 import io.querator.queue.chain.ChainReader;
-import io.querator.queue.turn.ItemMoves;
+import io.querator.queue.turn.TurnContext;
 import io.querator.service.NodeService;
 import io.querator.storage.PartitionKey;
 import io.querator.storage.item.ChainRows;
@@ -24,7 +24,7 @@ final class DeletedQueues {
   private static final int REPORTS_MAX = 500;
   private static final long PARENT_BYTES_MAX = 256 << 10;
   private static final ItemChain.Ending NO_QUEUE =
-      ItemChain.Ending.failed(ItemMoves.text(DropReason.NO_QUEUE));
+      ItemChain.Ending.failed(TurnContext.text(DropReason.NO_QUEUE));
 
   private final NodeService service;
   private final Consumer<List<PartReport>> fail;

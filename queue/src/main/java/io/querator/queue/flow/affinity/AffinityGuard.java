@@ -6,7 +6,7 @@ import io.querator.queue.flow.FlowControl;
 import io.querator.queue.flow.dedup.IdempotentProduce;
 import io.querator.queue.memory.PartitionMemory;
 import io.querator.queue.turn.IncomingItems;
-import io.querator.queue.turn.ItemMoves;
+import io.querator.queue.turn.TurnContext;
 import io.querator.storage.item.AffinityKey;
 import io.querator.storage.item.Due;
 import io.querator.storage.item.DueRange;
@@ -33,19 +33,19 @@ import java.util.stream.Stream;
 /// 0 has reported that the tenant `acme` has left for partition 2, a node that still uses the old
 /// partition count cannot bring `acme` back. See ADR 0037.
 public final class AffinityGuard {
-  private final ItemMoves moves;
+  private final TurnContext turn;
   private final PartitionMemory memory;
   private final IncomingItems incoming;
 
-  public AffinityGuard(ItemMoves moves, IncomingItems incoming) {
-    this.moves = moves;
+  public AffinityGuard(TurnContext turn, IncomingItems incoming) {
+    this.turn = turn;
     this.incoming = incoming;
-    memory = moves.memory();
+    memory = turn.memory();
   }
 
   public Optional<Presence> find(AddCommand.FindAffinityKeys question) {
     Layout layout = question.layout();
-    if (!memory.layout.follow(layout, moves)) {
+    if (!memory.layout.follow(layout, turn)) {
       return Optional.empty();
     }
     Set<AffinityKey> displacedKeys =
@@ -63,10 +63,10 @@ public final class AffinityGuard {
                   .tenants
                   .tokens(affinityKey)
                   .ifPresent(left -> tokens.put(affinityKey, left)));
-      vacated = memory.flow().displacedKeyScan.isVacated(layout, moves);
+      vacated = memory.flow().displacedKeyScan.isVacated(layout, turn);
     }
     if (vacated || staying.size() < displacedKeys.size()) {
-      moves.proveOwnership();
+      turn.proveOwnership();
     }
     return Optional.of(new Presence(staying, known, tokens, vacated));
   }
@@ -81,21 +81,20 @@ public final class AffinityGuard {
     Set<AffinityKey> arriving = arriving(command);
     Set<AffinityKey> displacedKeys =
         arriving.stream().filter(layout::isDisplacedKey).collect(Collectors.toSet());
-    if (!memory.layout.follow(layout, moves)
-        || !staying(displacedKeys).containsAll(displacedKeys)) {
+    if (!memory.layout.follow(layout, turn) || !staying(displacedKeys).containsAll(displacedKeys)) {
       return Optional.empty();
     }
     FlowControl flow = memory.flow();
     boolean withKey = !ArrivalKeys.of(command, 0).isEmpty();
-    flow.displacedKeyScan.follow(layout, moves.now());
-    arriving.forEach(affinityKey -> flow.displacedKeyScan.used(affinityKey, withKey, moves.now()));
+    flow.displacedKeyScan.follow(layout, turn.now());
+    arriving.forEach(affinityKey -> flow.displacedKeyScan.used(affinityKey, withKey, turn.now()));
     admission
         .tokens()
         .forEach(
             (affinityKey, left) -> flow.subqueues.reindex(flow.tenants.lower(affinityKey, left)));
     return Optional.of(
         command.brought() instanceof AddCommand.Produce produce && produce.key() != null
-            ? new IdempotentProduce(moves, incoming, produce, produce.key()).add(admission)
+            ? new IdempotentProduce(turn, incoming, produce, produce.key()).add(admission)
             : execute.apply(command.brought()));
   }
 
@@ -118,10 +117,10 @@ public final class AffinityGuard {
     if (displacedKeys.isEmpty() || !memory.backlogs.hasSubqueues()) {
       return Set.of();
     }
-    Set<AffinityKey> staying = new HashSet<>(memory.flow().pins.among(displacedKeys, moves));
+    Set<AffinityKey> staying = new HashSet<>(memory.flow().pins.among(displacedKeys, turn));
     List<AffinityKey> others =
         displacedKeys.stream().filter(affinityKey -> !staying.contains(affinityKey)).toList();
-    moves.rows().tenants().affinityKeysNear(others.stream().filter(AffinityKey::isTenant)).stream()
+    turn.rows().tenants().affinityKeysNear(others.stream().filter(AffinityKey::isTenant)).stream()
         .filter(displacedKeys::contains)
         .forEach(staying::add);
     staying.addAll(
@@ -152,6 +151,6 @@ public final class AffinityGuard {
   }
 
   private Stream<ItemHead> firsts(List<DueRange> ranges) {
-    return moves.rows().firsts(ranges, 1).stream().flatMap(List::stream);
+    return turn.rows().firsts(ranges, 1).stream().flatMap(List::stream);
   }
 }

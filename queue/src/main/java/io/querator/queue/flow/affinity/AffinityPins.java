@@ -3,8 +3,8 @@ package io.querator.queue.flow.affinity;
 import io.querator.queue.flow.dedup.KeyFilters;
 import io.querator.queue.loop.ExpirySweep;
 import io.querator.queue.memory.PartitionMemory;
-import io.querator.queue.turn.ItemMoves;
 import io.querator.queue.turn.TurnChanges;
+import io.querator.queue.turn.TurnContext;
 import io.querator.storage.item.AffinityKey;
 import io.querator.storage.state.AffinityPinRecord;
 import io.querator.storage.state.KeyEntry;
@@ -67,44 +67,44 @@ public final class AffinityPins {
   }
 
   /// Returns the `affinityKeys` that have a pin. Blocks.
-  Set<AffinityKey> among(Set<AffinityKey> affinityKeys, ItemMoves moves) {
-    Set<AffinityKey> pinned = new HashSet<>(stored(affinityKeys, moves).keySet());
+  Set<AffinityKey> among(Set<AffinityKey> affinityKeys, TurnContext turn) {
+    Set<AffinityKey> pinned = new HashSet<>(stored(affinityKeys, turn).keySet());
     affinityKeys.stream().filter(wanted::containsKey).forEach(pinned::add);
     return pinned;
   }
 
   /// Writes the pins that were added. Called at the end of a turn, so that one read serves all
   /// commands.
-  public void write(ItemMoves moves) {
+  public void write(TurnContext turn) {
     if (wanted.isEmpty()) {
       return;
     }
-    Map<AffinityKey, KeyEntry> current = current(moves);
+    Map<AffinityKey, KeyEntry> current = current(turn);
     wanted.forEach((affinityKey, pin) -> {
       KeyEntry old = current.get(affinityKey);
       KeyEntry row =
-          old == null ? create(affinityKey, pin, moves.changes()) : extend(old, pin, moves);
+          old == null ? create(affinityKey, pin, turn.changes()) : extend(old, pin, turn);
       cache.put(affinityKey, row);
-      watch(AffinityPinRecord.decode(row), moves);
+      watch(AffinityPinRecord.decode(row), turn);
     });
     wanted.clear();
   }
 
   /// Returns the stored rows of the wanted pins, except those that this turn deletes. May block.
-  private Map<AffinityKey, KeyEntry> current(ItemMoves moves) {
+  private Map<AffinityKey, KeyEntry> current(TurnContext turn) {
     Map<AffinityKey, KeyEntry> rows = new HashMap<>();
     Set<AffinityKey> unknown = new HashSet<>();
     for (AffinityKey affinityKey : wanted.keySet()) {
       KeyEntry cached = cache.get(affinityKey);
       if (cached != null) {
         rows.put(affinityKey, cached);
-      } else if (moves.memory().keyFilters.mayHave(AffinityPinRecord.hash(affinityKey))) {
+      } else if (turn.memory().keyFilters.mayHave(AffinityPinRecord.hash(affinityKey))) {
         unknown.add(affinityKey);
       }
     }
     if (!unknown.isEmpty()) {
-      rows.putAll(stored(unknown, moves));
-      rows.values().removeIf(row -> moves.changes().removes(row.hash()));
+      rows.putAll(stored(unknown, turn));
+      rows.values().removeIf(row -> turn.changes().removes(row.hash()));
     }
     return rows;
   }
@@ -118,49 +118,49 @@ public final class AffinityPins {
   }
 
   /// Returns `old` if it lasts as long as `pin`, and otherwise the row that replaces it.
-  private static KeyEntry extend(KeyEntry old, AffinityPinRecord pin, ItemMoves moves) {
+  private static KeyEntry extend(KeyEntry old, AffinityPinRecord pin, TurnContext turn) {
     AffinityPinRecord stored = AffinityPinRecord.decode(old);
     if (stored.max(pin).equals(stored)) {
       return old;
     }
-    long period = pin.until() - (moves.now() + moves.memory().clockOffset);
+    long period = pin.until() - (turn.now() + turn.memory().clockOffset);
     long until = pin.until() + Math.clamp(period / SLACK_DIVISOR, 0, SLACK_MICROS_MAX);
     KeyEntry row = stored.max(new AffinityPinRecord(pin.dueAt(), until)).encode(old.hash().twin());
-    moves.changes().removeKey(old.hash());
-    moves.changes().addKey(row);
+    turn.changes().removeKey(old.hash());
+    turn.changes().addKey(row);
     return row;
   }
 
   /// Prunes one page of pins if that is due.
-  public void step(ItemMoves moves) {
-    if (moves.now() < sweep.nextStep()) {
+  public void step(TurnContext turn) {
+    if (turn.now() < sweep.nextStep()) {
       return;
     }
-    KeyFilters filters = moves.memory().keyFilters;
+    KeyFilters filters = turn.memory().keyFilters;
     if (sweep.begin()) {
       filters.beginScan(KeyKind.AFFINITY_PIN);
     }
-    Page page = prune(last, moves);
+    Page page = prune(last, turn);
     page.lasting().forEach(affinityKey -> filters.retain(AffinityPinRecord.hash(affinityKey)));
     if (page.last() == null) {
       filters.endScan(KeyKind.AFFINITY_PIN);
     }
     last = Objects.requireNonNullElse(page.last(), FIRST);
     int removed = PAGE_KEYS - page.lasting().size();
-    sweep.end(page.last() == null, ExpirySweep.isWorthwhile(removed, PAGE_KEYS), moves.now());
+    sweep.end(page.last() == null, ExpirySweep.isWorthwhile(removed, PAGE_KEYS), turn.now());
   }
 
   /// Reads the page of pins after `after`, and deletes the expired ones.
-  Page prune(KeyEntry after, ItemMoves moves) {
+  Page prune(KeyEntry after, TurnContext turn) {
     List<KeyEntry> page =
-        moves.rows().keysAfter(after, PAGE_KEYS).stream().filter(AffinityPinRecord::is).toList();
+        turn.rows().keysAfter(after, PAGE_KEYS).stream().filter(AffinityPinRecord::is).toList();
     List<AffinityKey> lasting = new ArrayList<>();
     for (KeyEntry key : page) {
-      if (lasts(AffinityPinRecord.decode(key), moves)) {
+      if (lasts(AffinityPinRecord.decode(key), turn)) {
         lasting.add(AffinityPinRecord.affinityKey(key));
-        watch(AffinityPinRecord.decode(key), moves);
+        watch(AffinityPinRecord.decode(key), turn);
       } else {
-        moves.changes().removeKey(key.hash());
+        turn.changes().removeKey(key.hash());
         cache.remove(AffinityPinRecord.affinityKey(key));
       }
     }
@@ -169,26 +169,27 @@ public final class AffinityPins {
 
   /// Whether a pin is still needed. All pins are kept while items are being redriven, because those
   /// items return to their subqueues if the target queue no longer exists.
-  private static boolean lasts(AffinityPinRecord pin, ItemMoves moves) {
-    PartitionMemory memory = moves.memory();
-    return pin.until() > moves.now() + memory.clockOffset
+  private static boolean lasts(AffinityPinRecord pin, TurnContext turn) {
+    PartitionMemory memory = turn.memory();
+    return pin.until() > turn.now() + memory.clockOffset
         || memory.delayed.firstDue() <= pin.dueAt()
         || (memory.delayed.size() == 0 && !memory.delayed.isComplete())
         || !memory.lanes.redriven.isEmpty()
         || !memory.lanes.redriven.isComplete();
   }
 
-  private void watch(AffinityPinRecord pin, ItemMoves moves) {
-    sweep.watch(Math.max(pin.dueAt(), pin.until() - moves.memory().clockOffset));
+  private void watch(AffinityPinRecord pin, TurnContext turn) {
+    sweep.watch(Math.max(pin.dueAt(), pin.until() - turn.memory().clockOffset));
   }
 
-  private static Map<AffinityKey, KeyEntry> stored(Set<AffinityKey> affinityKeys, ItemMoves moves) {
+  private static Map<AffinityKey, KeyEntry> stored(
+      Set<AffinityKey> affinityKeys, TurnContext turn) {
     Set<KeyHash> hashes = new HashSet<>();
     for (AffinityKey affinityKey : affinityKeys) {
       hashes.add(AffinityPinRecord.hash(affinityKey));
       hashes.add(AffinityPinRecord.hash(affinityKey).twin());
     }
-    return moves.rows().keysFrom(KeyEntry.KEPT, hashes).values().stream()
+    return turn.rows().keysFrom(KeyEntry.KEPT, hashes).values().stream()
         .collect(Collectors.toMap(AffinityPinRecord::affinityKey, key -> key));
   }
 }

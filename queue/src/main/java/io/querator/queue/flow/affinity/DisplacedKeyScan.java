@@ -1,7 +1,7 @@
 package io.querator.queue.flow.affinity;
 
 import io.querator.queue.loop.TurnPrefetch;
-import io.querator.queue.turn.ItemMoves;
+import io.querator.queue.turn.TurnContext;
 import io.querator.storage.item.AffinityKey;
 import io.querator.storage.item.Due;
 import io.querator.storage.item.DueRange;
@@ -73,35 +73,35 @@ public final class DisplacedKeyScan {
   /// Continues the scan if that is due, and returns whether the partition is vacated. Blocks.
   ///
   /// @param present the newest layout that the partition has seen
-  boolean isVacated(Layout present, ItemMoves moves) {
-    follow(present, moves.now());
-    if (moves.now() >= notBefore) {
-      notBefore = moves.now() + PAGE_PAUSE_MICROS;
-      if (nextPins(moves).stream().anyMatch(present::isDisplacedKey)
-          || nextRows(moves).stream().anyMatch(present::isDisplacedKey)) {
-        beginAgain(moves.now() + ROUND_PAUSE_MICROS);
+  boolean isVacated(Layout present, TurnContext turn) {
+    follow(present, turn.now());
+    if (turn.now() >= notBefore) {
+      notBefore = turn.now() + PAGE_PAUSE_MICROS;
+      if (nextPins(turn).stream().anyMatch(present::isDisplacedKey)
+          || nextRows(turn).stream().anyMatch(present::isDisplacedKey)) {
+        beginAgain(turn.now() + ROUND_PAUSE_MICROS);
       }
     }
-    return row == null && moves.memory().flow().tenants.areFull(present::isDisplacedKey);
+    return row == null && turn.memory().flow().tenants.areFull(present::isDisplacedKey);
   }
 
-  private List<AffinityKey> nextPins(ItemMoves moves) {
+  private List<AffinityKey> nextPins(TurnContext turn) {
     if (pin == null) {
       return List.of();
     }
-    AffinityPins.Page page = moves.memory().flow().pins.prune(pin, moves);
+    AffinityPins.Page page = turn.memory().flow().pins.prune(pin, turn);
     pin = page.last();
     return page.lasting();
   }
 
-  private List<AffinityKey> nextRows(ItemMoves moves) {
+  private List<AffinityKey> nextRows(TurnContext turn) {
     if (pin != null || row == null) {
       return List.of();
     }
     List<ItemHead> page =
-        moves.rows().firsts(List.of(new DueRange(row, Subqueue.LAST)), PAGE_ROWS).getFirst();
+        turn.rows().firsts(List.of(new DueRange(row, Subqueue.LAST)), PAGE_ROWS).getFirst();
     row = page.size() < PAGE_ROWS ? null : endOfAffinityKey(page.getLast().subqueue());
-    return moves.rows().tenants().affinityKeys(page);
+    return turn.rows().tenants().affinityKeys(page);
   }
 
   private static Due endOfAffinityKey(long dueAt) {

@@ -1,7 +1,7 @@
 package io.querator.queue.flow.affinity;
 
 import io.querator.queue.loop.VersionRecord;
-import io.querator.queue.turn.ItemMoves;
+import io.querator.queue.turn.TurnContext;
 import io.querator.storage.state.LeaseRecordKind;
 import io.querator.storage.state.StoredLease;
 
@@ -23,9 +23,9 @@ public final class LayoutRecord {
   /// Stores the version of `layout` if it is newer.
   ///
   /// @return false if `layout` is outdated
-  boolean follow(Layout layout, ItemMoves moves) {
+  boolean follow(Layout layout, TurnContext turn) {
     if (layout.version() > versionRecord.version()) {
-      versionRecord.write(layout.version(), moves);
+      versionRecord.write(layout.version(), turn);
     }
     return layout.version() == versionRecord.version();
   }

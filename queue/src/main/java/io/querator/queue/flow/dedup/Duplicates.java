@@ -4,7 +4,7 @@ import io.querator.queue.ItemId;
 import io.querator.queue.flow.GroupSearch;
 import io.querator.queue.memory.PartitionMemory;
 import io.querator.queue.turn.IncomingItems;
-import io.querator.queue.turn.ItemMoves;
+import io.querator.queue.turn.TurnContext;
 import io.querator.storage.item.ItemChain;
 import io.querator.storage.item.ItemFlow;
 import io.querator.storage.item.ItemHead;
@@ -37,7 +37,7 @@ final class Duplicates {
   /// behind more of them is not found, so the new item is added.
   private static final int SEARCHES_MAX = 4;
 
-  private final ItemMoves moves;
+  private final TurnContext turn;
   private final PartitionMemory memory;
   private final IncomingItems incoming;
 
@@ -60,9 +60,9 @@ final class Duplicates {
 
   /// Looks up the jobs. Blocks unless `wanted` is empty.
   Duplicates(
-      ItemMoves moves, IncomingItems incoming, Set<ItemFlow> wanted, boolean protectsStarted) {
-    this.moves = moves;
-    this.memory = moves.memory();
+      TurnContext turn, IncomingItems incoming, Set<ItemFlow> wanted, boolean protectsStarted) {
+    this.turn = turn;
+    this.memory = turn.memory();
     this.incoming = incoming;
     this.protectsStarted = protectsStarted;
     Set<ItemFlow> open = wanted;
@@ -118,7 +118,7 @@ final class Duplicates {
   }
 
   private Found fresh(ItemHead item) {
-    return new Found(item, moves.phases().of(item, ItemChain.NONE), JobProgress.NONE);
+    return new Found(item, turn.phases().of(item, ItemChain.NONE), JobProgress.NONE);
   }
 
   /// Records the leased jobs, and returns the best unleased one of each identity.
@@ -127,17 +127,16 @@ final class Duplicates {
         wanted.stream()
             .collect(
                 Collectors.partitioningBy(flow -> flow.uniqueKey().isEmpty(), Collectors.toSet()));
-    GroupSearch inGroups = new GroupSearch(moves, byGroup.getOrDefault(true, Set.of()), passed);
+    GroupSearch inGroups = new GroupSearch(turn, byGroup.getOrDefault(true, Set.of()), passed);
     UniqueKeySearch withKeys =
-        new UniqueKeySearch(moves, byGroup.getOrDefault(false, Set.of()), passed);
+        new UniqueKeySearch(turn, byGroup.getOrDefault(false, Set.of()), passed);
     inGroups.leased.forEach(this::addLeased);
     withKeys.leased.forEach(this::addLeased);
 
     Map<ItemFlow, ItemHead> unleased = new HashMap<>(inGroups.waiting);
     unleased.putAll(withKeys.waiting);
     if (memory.chains.hasParkedJobs) {
-      moves
-          .parked()
+      turn.parked()
           .find(List.copyOf(wanted))
           .forEach((flow, job) -> {
             if (!passed.contains(job.position())) {
@@ -149,14 +148,12 @@ final class Duplicates {
     unleased.putAll(followKeys(wanted));
     unleased.keySet().retainAll(wanted);
     // A part of a cancelled job has not ended yet, but will never be delivered.
-    unleased
-        .values()
-        .removeIf(head -> moves.cancels().isCancelled(StoredItem.withoutContent(head)));
+    unleased.values().removeIf(head -> turn.cancels().isCancelled(StoredItem.withoutContent(head)));
     return unleased;
   }
 
   private void addLeased(ItemFlow identity, ItemHead job) {
-    addStarted(identity, new Found(job, moves.phases().of(job, ItemChain.NONE), JobProgress.NONE));
+    addStarted(identity, new Found(job, turn.phases().of(job, ItemChain.NONE), JobProgress.NONE));
   }
 
   private void addStarted(ItemFlow identity, Found job) {
@@ -173,13 +170,13 @@ final class Duplicates {
       }
     }
     positions.values().removeIf(passed::contains);
-    Map<Long, ItemHead> heads = moves.rows().heads(positions.values());
+    Map<Long, ItemHead> heads = turn.rows().heads(positions.values());
     Map<ItemFlow, ItemHead> found = new HashMap<>();
     positions.forEach((identity, position) -> {
       ItemHead head = heads.get(position);
       if (head != null
-          && moves.rows().waits(head)
-          && (head.isScheduled() || (!identity.uniqueKey().isEmpty() && !moves.isExpired(head)))) {
+          && turn.rows().waits(head)
+          && (head.isScheduled() || (!identity.uniqueKey().isEmpty() && !turn.isExpired(head)))) {
         found.put(identity, head);
       }
     });
@@ -189,13 +186,13 @@ final class Duplicates {
   /// Records `unleased` as waiting or as started, and returns the identities to search again.
   private Set<ItemFlow> sort(Map<ItemFlow, ItemHead> unleased) {
     List<ItemHead> heads = unleased.values().stream().distinct().toList();
-    Map<Long, ItemChain> chains = memory.chains.isInUse() ? moves.chain().chains(heads) : Map.of();
+    Map<Long, ItemChain> chains = memory.chains.isInUse() ? turn.chain().chains(heads) : Map.of();
     Set<Long> withCheckpoints = protectsStarted ? withCheckpoints(heads) : Set.of();
     Set<ItemFlow> open = new HashSet<>();
     unleased.forEach((identity, head) -> {
       ItemChain chain = chains.getOrDefault(head.position(), ItemChain.NONE);
       JobProgress progress = JobProgress.of(chain, withCheckpoints.contains(head.position()));
-      Found job = new Found(head, moves.phases().of(head, chain), progress);
+      Found job = new Found(head, turn.phases().of(head, chain), progress);
       if (job.countsAs(protectsStarted) == Duplicate.WAITING) {
         waiting.put(identity, job);
       } else {
@@ -212,14 +209,14 @@ final class Duplicates {
     if (!memory.checkpoints.isInUse()) {
       return Set.of();
     }
-    Map<Long, String> stored = moves.rows().origins(jobs.stream().map(ItemHead::position).toList());
+    Map<Long, String> stored = turn.rows().origins(jobs.stream().map(ItemHead::position).toList());
     Map<String, Long> byOrigin = new HashMap<>();
     for (ItemHead job : jobs) {
       String origin = stored.getOrDefault(job.position(), "");
       byOrigin.put(
           origin.isEmpty() ? ItemId.of(memory.key(), job).toString() : origin, job.position());
     }
-    return moves.checkpoints().existFor(byOrigin.keySet()).stream()
+    return turn.checkpoints().existFor(byOrigin.keySet()).stream()
         .map(byOrigin::get)
         .collect(Collectors.toSet());
   }

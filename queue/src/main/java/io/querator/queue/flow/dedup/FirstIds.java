@@ -1,7 +1,7 @@
 package io.querator.queue.flow.dedup;
 
 import io.querator.queue.ItemId;
-import io.querator.queue.turn.ItemMoves;
+import io.querator.queue.turn.TurnContext;
 import io.querator.storage.item.ItemHead;
 import io.querator.storage.state.KeyEntry;
 import io.querator.storage.state.KeyHash;
@@ -15,15 +15,14 @@ import java.util.stream.Collectors;
 /// Finds the first ids of the items that new items duplicate. A queue with `keep` returns these
 /// instead of the current ids, because `queue.wait` finds an item by its first id. Owned by the
 /// partition loop. The lookups block.
-record FirstIds(ItemMoves moves) {
+record FirstIds(TurnContext turn) {
   /// Records where a delayed item was first stored, because its unique key now points to `woken`.
   /// The key can outlive the item, whose row then no longer shows its first id.
   ///
   /// @param key the item's unique key before the move
   void remember(UniqueRecord key, ItemHead woken) {
-    if (moves.settings().keeping().keeps()
-        && key.until() > moves.now() + moves.memory().clockOffset) {
-      moves.changes().addKey(key.encode(UniqueRecord.hashOfFirstPlace(woken.position())));
+    if (turn.settings().keeping().keeps() && key.until() > turn.now() + turn.memory().clockOffset) {
+      turn.changes().addKey(key.encode(UniqueRecord.hashOfFirstPlace(woken.position())));
     }
   }
 
@@ -31,12 +30,11 @@ record FirstIds(ItemMoves moves) {
   /// at most two records however often an item is rescheduled.
   void shorten(UniqueRecord key, ItemHead moved) {
     KeyHash hash = UniqueRecord.hashOfFirstPlace(moved.position());
-    if (moves.changes().added(hash) != null) {
-      moves
-          .rows()
+    if (turn.changes().added(hash) != null) {
+      turn.rows()
           .keysFrom(KeyEntry.KEPT, Set.of(UniqueRecord.hashOfFirstPlace(key.position())))
           .values()
-          .forEach(first -> moves.changes().addKey(UniqueRecord.decode(first).encode(hash)));
+          .forEach(first -> turn.changes().addKey(UniqueRecord.decode(first).encode(hash)));
     }
   }
 
@@ -47,10 +45,10 @@ record FirstIds(ItemMoves moves) {
       return Map.of();
     }
     Set<KeyHash> hashes = ids.stream().map(FirstIds::hash).collect(Collectors.toSet());
-    Map<KeyHash, KeyEntry> stored = moves.rows().keysFrom(KeyEntry.KEPT, hashes);
+    Map<KeyHash, KeyEntry> stored = turn.rows().keysFrom(KeyEntry.KEPT, hashes);
     Map<ItemId, ItemId> first = new HashMap<>();
     for (ItemId id : ids) {
-      KeyEntry key = stored.getOrDefault(hash(id), moves.changes().added(hash(id)));
+      KeyEntry key = stored.getOrDefault(hash(id), turn.changes().added(hash(id)));
       if (key != null) {
         UniqueRecord place = UniqueRecord.decode(key);
         first.put(id, ItemId.of(id.partition(), place.placedAt(), place.position()));
@@ -69,7 +67,7 @@ record FirstIds(ItemMoves moves) {
   /// @param ids of items that are in the queue
   /// @return the first ids of those that have moved
   Map<ItemId, ItemId> ofRows(List<ItemId> ids) {
-    Map<Long, String> origins = moves.rows().origins(ids.stream().map(ItemId::position).toList());
+    Map<Long, String> origins = turn.rows().origins(ids.stream().map(ItemId::position).toList());
     Map<ItemId, ItemId> first = new HashMap<>();
     for (ItemId id : ids) {
       String origin = origins.getOrDefault(id.position(), "");

@@ -6,7 +6,7 @@ import io.querator.queue.ProducedParts;
 import io.querator.queue.flow.affinity.Admission;
 import io.querator.queue.flow.affinity.ArrivalKeys;
 import io.querator.queue.turn.IncomingItems;
-import io.querator.queue.turn.ItemMoves;
+import io.querator.queue.turn.TurnContext;
 import io.querator.storage.state.IdempotencyRecord;
 import io.querator.storage.state.KeyEntry;
 import io.querator.storage.state.KeyHash;
@@ -24,7 +24,7 @@ import java.util.stream.Stream;
 /// items of those affinity keys for which the idempotency key is not stored yet; see [ArrivalKeys].
 /// Owned by the partition loop; lives for one command.
 public record IdempotentProduce(
-    ItemMoves moves,
+    TurnContext turn,
     IncomingItems incoming,
     AddCommand.Produce produce,
     AddCommand.RequestKey key) {
@@ -69,7 +69,7 @@ public record IdempotentProduce(
         incoming.produce(
             new AddCommand.Produce(items, produce.arrivedAt(), first, produce.wantsIds()));
     KeyEntry entry = Objects.requireNonNull(incoming.known(first.key()));
-    hashes.forEach(hash -> moves.changes().addKey(entry.withHash(hash)));
+    hashes.forEach(hash -> turn.changes().addKey(entry.withHash(hash)));
     return added;
   }
 }

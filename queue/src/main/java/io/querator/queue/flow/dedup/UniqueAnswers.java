@@ -6,7 +6,7 @@ import io.querator.queue.AddCommand.RequestKey;
 import io.querator.queue.ItemId;
 import io.querator.queue.Produced;
 import io.querator.queue.turn.IdempotentPositions;
-import io.querator.queue.turn.ItemMoves;
+import io.querator.queue.turn.TurnContext;
 import io.querator.storage.PartitionKey;
 import io.querator.storage.state.IdPairRecord;
 import io.querator.storage.state.IdempotencyRecord;
@@ -25,24 +25,23 @@ import java.util.Set;
 /// If [IdempotentPositions] cannot compute the ids, the request's [IdempotencyRecord] gets a new
 /// number instead of the first position. That number identifies [IdPairRecord]s of the same minute,
 /// which hold the ids.
-public record UniqueAnswers(ItemMoves moves, Produce produce, RequestKey key) {
+public record UniqueAnswers(TurnContext turn, Produce produce, RequestKey key) {
   /// @param scheduled how many of the items are delayed
   /// @param localIds see [UniqueProduce#localIds]
   public void write(Produced answer, int scheduled, Map<ItemId, ItemId> localIds) {
     List<ItemId> ids = answer.ids().stream().map(id -> localIds.getOrDefault(id, id)).toList();
     List<NewItem> items = produce.newItems();
     KeyEntry entry =
-        IdempotentPositions.entry(key, items, ids.getFirst().position(), scheduled, moves);
+        IdempotentPositions.entry(key, items, ids.getFirst().position(), scheduled, turn);
     if (answer.duplicates().isEmpty()
-        && IdempotentPositions.ids(IdempotencyRecord.decode(entry), moves.memory().key(), items)
+        && IdempotentPositions.ids(IdempotencyRecord.decode(entry), turn.memory().key(), items)
             .equals(ids)) {
-      moves.changes().addKey(entry);
+      turn.changes().addKey(entry);
       return;
     }
-    long number = moves.memory().nextLease();
+    long number = turn.memory().nextLease();
     int minute = entry.minute();
-    moves
-        .changes()
+    turn.changes()
         .addKey(
             new IdempotencyRecord(key.request(), minute, number, ids.size(), Delayed.UNKNOWN, 0)
                 .encode(key.key()));
@@ -55,9 +54,8 @@ public record UniqueAnswers(ItemMoves moves, Produce produce, RequestKey key) {
   private void writeOrigins(Produced answer, long number, int minute) {
     for (int item : answer.duplicates()) {
       ItemId id = answer.ids().get(item);
-      if (!id.partition().equals(moves.memory().key())) {
-        moves
-            .changes()
+      if (!id.partition().equals(turn.memory().key())) {
+        turn.changes()
             .addKey(
                 new IdPairRecord.Origin(id.second(), id.partition().bits(), id.serial())
                     .encode(IdPairRecord.Origin.hash(number, item), minute));
@@ -69,9 +67,9 @@ public record UniqueAnswers(ItemMoves moves, Produce produce, RequestKey key) {
   private void readOrigins(List<ItemId> ids, List<Integer> duplicates, long number, int minute) {
     Map<KeyHash, Integer> items = new HashMap<>();
     duplicates.forEach(item -> items.put(IdPairRecord.Origin.hash(number, item), item));
-    Map<KeyHash, KeyEntry> stored = moves.rows().keysFrom(minute, items.keySet());
+    Map<KeyHash, KeyEntry> stored = turn.rows().keysFrom(minute, items.keySet());
     items.forEach((hash, item) -> {
-      KeyEntry row = stored.getOrDefault(hash, moves.changes().added(hash));
+      KeyEntry row = stored.getOrDefault(hash, turn.changes().added(hash));
       if (row != null) {
         IdPairRecord.Origin origin = IdPairRecord.Origin.decode(row);
         ids.set(
@@ -92,13 +90,13 @@ public record UniqueAnswers(ItemMoves moves, Produce produce, RequestKey key) {
           new IdPairRecord(
               new IdPairRecord.Item(even.second(), even.serial(), duplicates[2 * pair]),
               new IdPairRecord.Item(odd.second(), odd.serial(), duplicates[2 * pair + 1]));
-      moves.changes().addKey(stored.encode(hashes.get(pair), minute));
+      turn.changes().addKey(stored.encode(hashes.get(pair), minute));
     }
   }
 
   /// Like [Produced#seen], but also reads the stored ids and duplicates. Blocks.
   public Produced read(KeyEntry entry) {
-    Produced seen = Produced.seen(entry, moves.memory().key(), produce, key);
+    Produced seen = Produced.seen(entry, turn.memory().key(), produce, key);
     IdempotencyRecord request = IdempotencyRecord.decode(entry);
     // The number of items differs if the first request was split differently.
     if (!seen.equals(Produced.REPEATED)
@@ -108,23 +106,23 @@ public record UniqueAnswers(ItemMoves moves, Produce produce, RequestKey key) {
       return seen;
     }
     List<KeyHash> hashes = hashes(request.first());
-    Map<KeyHash, KeyEntry> stored = moves.rows().keysFrom(entry.minute(), Set.copyOf(hashes));
+    Map<KeyHash, KeyEntry> stored = turn.rows().keysFrom(entry.minute(), Set.copyOf(hashes));
     List<ItemId> ids = new ArrayList<>();
     List<Integer> duplicates = new ArrayList<>();
     for (int item = 0; item < request.items(); item++) {
       KeyHash hash = hashes.get(item / 2);
-      KeyEntry row = stored.containsKey(hash) ? stored.get(hash) : moves.changes().added(hash);
+      KeyEntry row = stored.containsKey(hash) ? stored.get(hash) : turn.changes().added(hash);
       if (row == null) {
         return seen; // The first request did not ask for ids.
       }
       IdPairRecord pair = IdPairRecord.decode(row);
       IdPairRecord.Item answer = item % 2 == 0 ? pair.even() : pair.odd();
-      ids.add(new ItemId(answer.second(), moves.memory().key(), answer.serial()));
+      ids.add(new ItemId(answer.second(), turn.memory().key(), answer.serial()));
       if (answer.duplicate()) {
         duplicates.add(item);
       }
     }
-    if (moves.settings().keeping().keeps() && !duplicates.isEmpty()) {
+    if (turn.settings().keeping().keeps() && !duplicates.isEmpty()) {
       readOrigins(ids, duplicates, request.first(), entry.minute());
     }
     return new Produced(Produced.Result.REPEATED, ids, duplicates);

@@ -1,7 +1,7 @@
 package io.querator.queue.flow.dedup;
 
 import io.querator.queue.flow.Groups;
-import io.querator.queue.turn.ItemMoves;
+import io.querator.queue.turn.TurnContext;
 import io.querator.storage.item.ItemFlow;
 import io.querator.storage.item.ItemHead;
 import io.querator.storage.item.Subqueue;
@@ -25,18 +25,18 @@ final class UniqueKeySearch {
   /// Reads the unique keys of the delivered items in the groups of `wanted`, blocking.
   ///
   /// @param ignored the positions of waiting items that the search passes over
-  UniqueKeySearch(ItemMoves moves, Collection<ItemFlow> wanted, Set<Long> ignored) {
-    Groups groups = moves.memory().flow().groups;
+  UniqueKeySearch(TurnContext turn, Collection<ItemFlow> wanted, Set<Long> ignored) {
+    Groups groups = turn.memory().flow().groups;
     List<ItemHead> delivered =
         wanted.stream()
-            .map(flow -> moves.rows().tenants().subqueue(flow.subqueue(), flow.tenant()))
+            .map(flow -> turn.rows().tenants().subqueue(flow.subqueue(), flow.tenant()))
             .distinct()
             .flatMap(groups::delivered)
             .filter(head -> !ignored.contains(head.position()))
             .sorted(Comparator.comparingLong(head -> groups.place(head.position())))
             .toList();
     Map<Long, ItemFlow> flows =
-        moves.rows().flows(delivered.stream().map(ItemHead::position).toList());
+        turn.rows().flows(delivered.stream().map(ItemHead::position).toList());
     for (ItemHead head : delivered) {
       ItemFlow identity =
           flows
@@ -45,9 +45,9 @@ final class UniqueKeySearch {
       if (identity.uniqueKey().isEmpty()) {
         continue;
       }
-      if (moves.memory().leases.holds(head.position())) {
+      if (turn.memory().leases.holds(head.position())) {
         leased.put(identity, head);
-      } else if (moves.rows().waits(head) && !moves.isExpired(head)) {
+      } else if (turn.rows().waits(head) && !turn.isExpired(head)) {
         waiting.put(identity, head);
       }
     }

@@ -3,7 +3,7 @@ package io.querator.queue.flow.dedup;
 import io.querator.queue.flow.FlowControl;
 import io.querator.queue.loop.ExpirySweep;
 import io.querator.queue.turn.IncomingItems;
-import io.querator.queue.turn.ItemMoves;
+import io.querator.queue.turn.TurnContext;
 import io.querator.storage.Micros;
 import io.querator.storage.item.ItemFlow;
 import io.querator.storage.item.ItemHead;
@@ -59,26 +59,26 @@ public final class UniqueKeys {
   /// @param windowMicros the deduplication period that begins otherwise, or 0
   /// @return when the period ends, by the database's clock
   public static long remember(
-      KeyHash hash, ItemHead head, long windowMicros, ItemMoves moves, IncomingItems incoming) {
-    long now = moves.now() + moves.memory().clockOffset;
+      KeyHash hash, ItemHead head, long windowMicros, TurnContext turn, IncomingItems incoming) {
+    long now = turn.now() + turn.memory().clockOffset;
     KeyEntry old = find(hash, incoming);
     long until =
         old != null && UniqueRecord.decode(old).until() > now
             ? UniqueRecord.decode(old).until()
             : now + windowMicros;
     if (old != null) {
-      moves.changes().removeKey(old.hash());
-      if (isRedriven(head, moves)) {
-        new FirstIds(moves).remember(UniqueRecord.decode(old), head);
-        new FirstIds(moves).shorten(UniqueRecord.decode(old), head);
+      turn.changes().removeKey(old.hash());
+      if (isRedriven(head, turn)) {
+        new FirstIds(turn).remember(UniqueRecord.decode(old), head);
+        new FirstIds(turn).shorten(UniqueRecord.decode(old), head);
       }
     }
-    write(hash, head, until, moves);
+    write(hash, head, until, turn);
     return until;
   }
 
-  private static boolean isRedriven(ItemHead head, ItemMoves moves) {
-    StoredItem item = head.sourceId().isEmpty() ? null : moves.changes().inserted(head.position());
+  private static boolean isRedriven(ItemHead head, TurnContext turn) {
+    StoredItem item = head.sourceId().isEmpty() ? null : turn.changes().inserted(head.position());
     return item != null && !item.extra().origin().isEmpty();
   }
 
@@ -86,7 +86,7 @@ public final class UniqueKeys {
   /// Blocks.
   ///
   /// @param flows the flows of those items, by position
-  public static Map<Long, KeyEntry> ofWaking(Map<Long, ItemFlow> flows, ItemMoves moves) {
+  public static Map<Long, KeyEntry> ofWaking(Map<Long, ItemFlow> flows, TurnContext turn) {
     Set<KeyHash> hashes =
         flows.values().stream()
             .filter(flow -> !flow.uniqueKey().isEmpty())
@@ -94,19 +94,19 @@ public final class UniqueKeys {
             .collect(Collectors.toSet());
     return hashes.isEmpty()
         ? Map.of()
-        : moves.rows().keysFrom(KeyEntry.KEPT, hashes).values().stream()
-            .filter(key -> !moves.changes().removes(key.hash()))
+        : turn.rows().keysFrom(KeyEntry.KEPT, hashes).values().stream()
+            .filter(key -> !turn.changes().removes(key.hash()))
             .collect(Collectors.toMap(key -> UniqueRecord.decode(key).position(), key -> key));
   }
 
   /// Reads the stored keys for [#rescheduled]. Blocks if one of `flows` has a group.
-  public static Map<KeyHash, KeyEntry> read(List<ItemFlow> flows, ItemMoves moves) {
+  public static Map<KeyHash, KeyEntry> read(List<ItemFlow> flows, TurnContext turn) {
     Set<KeyHash> hashes =
         flows.stream()
             .filter(flow -> !flow.group().isEmpty())
             .flatMap(flow -> UniqueRecord.hashes(flow).stream())
             .collect(Collectors.toSet());
-    return hashes.isEmpty() ? Map.of() : moves.rows().keysFrom(KeyEntry.KEPT, hashes);
+    return hashes.isEmpty() ? Map.of() : turn.rows().keysFrom(KeyEntry.KEPT, hashes);
   }
 
   /// Lets duplicates still find an item that has been moved to another time.
@@ -115,52 +115,52 @@ public final class UniqueKeys {
       ItemHead before,
       ItemHead after,
       Map<KeyHash, KeyEntry> stored,
-      ItemMoves moves) {
+      TurnContext turn) {
     if (flow.group().isEmpty()) {
       return;
     }
     List<KeyHash> hashes = UniqueRecord.hashes(flow);
     KeyEntry key =
         hashes.stream()
-            .filter(hash -> !moves.changes().removes(hash))
+            .filter(hash -> !turn.changes().removes(hash))
             .flatMap(
-                hash -> Stream.ofNullable(stored.getOrDefault(hash, moves.changes().added(hash))))
+                hash -> Stream.ofNullable(stored.getOrDefault(hash, turn.changes().added(hash))))
             .findFirst()
             .orElse(null);
     if (key != null && UniqueRecord.decode(key).position() == before.position()) {
-      follow(key, after, moves);
-      new FirstIds(moves).shorten(UniqueRecord.decode(key), after);
-    } else if (before.isQueued() && (key == null || isObsolete(UniqueRecord.decode(key), moves))) {
+      follow(key, after, turn);
+      new FirstIds(turn).shorten(UniqueRecord.decode(key), after);
+    } else if (before.isQueued() && (key == null || isObsolete(UniqueRecord.decode(key), turn))) {
       if (key != null) {
-        moves.changes().removeKey(key.hash());
+        turn.changes().removeKey(key.hash());
       }
-      write(hashes.getFirst(), after, moves.now() + moves.memory().clockOffset, moves);
+      write(hashes.getFirst(), after, turn.now() + turn.memory().clockOffset, turn);
     }
   }
 
   /// Whether the next scan would delete the key. May block.
-  private static boolean isObsolete(UniqueRecord key, ItemMoves moves) {
-    return key.until() <= moves.now() + moves.memory().clockOffset
-        && !moves.changes().writes(key.position())
-        && moves.rows().heads(List.of(key.position())).values().stream()
-            .noneMatch(moves.rows()::waits);
+  private static boolean isObsolete(UniqueRecord key, TurnContext turn) {
+    return key.until() <= turn.now() + turn.memory().clockOffset
+        && !turn.changes().writes(key.position())
+        && turn.rows().heads(List.of(key.position())).values().stream()
+            .noneMatch(turn.rows()::waits);
   }
 
   /// Points a stored key to the new position of its item.
-  public static void follow(KeyEntry key, ItemHead moved, ItemMoves moves) {
-    moves.changes().removeKey(key.hash());
-    write(key.hash(), moved, UniqueRecord.decode(key).until(), moves);
-    new FirstIds(moves).remember(UniqueRecord.decode(key), moved);
+  public static void follow(KeyEntry key, ItemHead moved, TurnContext turn) {
+    turn.changes().removeKey(key.hash());
+    write(key.hash(), moved, UniqueRecord.decode(key).until(), turn);
+    new FirstIds(turn).remember(UniqueRecord.decode(key), moved);
   }
 
   /// @param hash either of the key's two hashes
-  private static void write(KeyHash hash, ItemHead head, long until, ItemMoves moves) {
-    KeyHash free = moves.changes().removes(hash) ? hash.twin() : hash;
-    moves.changes().addKey(new UniqueRecord(head.position(), head.placedAt(), until).encode(free));
-    FlowControl flow = moves.memory().flow();
+  private static void write(KeyHash hash, ItemHead head, long until, TurnContext turn) {
+    KeyHash free = turn.changes().removes(hash) ? hash.twin() : hash;
+    turn.changes().addKey(new UniqueRecord(head.position(), head.placedAt(), until).encode(free));
+    FlowControl flow = turn.memory().flow();
     UniqueKeys keys = KeyKind.UNIQUE_GROUP.isPrefixOf(hash) ? flow.groupKeys : flow.uniqueKeys;
-    long periodEnd = until - moves.memory().clockOffset;
-    if (periodEnd > moves.now()) {
+    long periodEnd = until - turn.memory().clockOffset;
+    if (periodEnd > turn.now()) {
       keys.watch(periodEnd);
     } else {
       keys.watchItem(head);
@@ -200,24 +200,24 @@ public final class UniqueKeys {
 
   /// Scans one page of keys if that is due, and deletes those that are no longer needed. Must be
   /// called before the turn's commands.
-  public void step(ItemMoves moves) {
-    if (moves.now() < sweep.nextStep()) {
+  public void step(TurnContext turn) {
+    if (turn.now() < sweep.nextStep()) {
       return;
     }
-    KeyFilters filters = moves.memory().keyFilters;
+    KeyFilters filters = turn.memory().keyFilters;
     if (sweep.begin()) {
       filters.beginScan(kind);
       last = kind.start();
       pointsToQueued = false;
     }
     List<KeyEntry> page =
-        moves.rows().keysAfter(last, PAGE_KEYS).stream()
+        turn.rows().keysAfter(last, PAGE_KEYS).stream()
             .filter(key -> kind.isPrefixOf(key.hash()))
             .toList();
-    int removed = prune(page.stream().filter(UniqueRecord::is).toList(), moves);
+    int removed = prune(page.stream().filter(UniqueRecord::is).toList(), turn);
     page.stream()
         .map(KeyEntry::hash)
-        .filter(hash -> !moves.changes().removes(hash))
+        .filter(hash -> !turn.changes().removes(hash))
         .forEach(filters::retain);
     boolean isLastPage = page.size() < PAGE_KEYS;
     if (isLastPage) {
@@ -225,31 +225,31 @@ public final class UniqueKeys {
     } else {
       last = page.getLast();
     }
-    sweep.end(isLastPage, ExpirySweep.isWorthwhile(removed, PAGE_KEYS), moves.now());
+    sweep.end(isLastPage, ExpirySweep.isWorthwhile(removed, PAGE_KEYS), turn.now());
   }
 
   /// Deletes the `keys` that are no longer needed, and returns their number. A key's item is read
   /// only after the deduplication period has ended.
-  private int prune(List<KeyEntry> keys, ItemMoves moves) {
+  private int prune(List<KeyEntry> keys, TurnContext turn) {
     List<KeyEntry> ended = new ArrayList<>();
     for (KeyEntry key : keys) {
-      long periodEnd = moves.memory().deletableAt(UniqueRecord.decode(key).until());
-      if (periodEnd > moves.now()) {
+      long periodEnd = turn.memory().deletableAt(UniqueRecord.decode(key).until());
+      if (periodEnd > turn.now()) {
         sweep.watch(periodEnd);
       } else {
         ended.add(key);
       }
     }
     Map<Long, ItemHead> heads =
-        moves.rows().heads(ended.stream().map(key -> UniqueRecord.decode(key).position()).toList());
-    moves.holds().prefetch(heads.values(), moves.now());
+        turn.rows().heads(ended.stream().map(key -> UniqueRecord.decode(key).position()).toList());
+    turn.holds().prefetch(heads.values(), turn.now());
     int removed = 0;
     for (KeyEntry key : ended) {
       ItemHead head = heads.get(UniqueRecord.decode(key).position());
-      if (head != null && neededUntil(head) != 0 && moves.rows().waits(head)) {
-        watchItem(head.isQueued() ? withExtendedExpiry(head, moves) : head);
+      if (head != null && neededUntil(head) != 0 && turn.rows().waits(head)) {
+        watchItem(head.isQueued() ? withExtendedExpiry(head, turn) : head);
       } else {
-        moves.changes().removeKey(key.hash());
+        turn.changes().removeKey(key.hash());
         removed++;
       }
     }
@@ -258,9 +258,9 @@ public final class UniqueKeys {
 
   /// A pause or a hold on its group lets an item wait beyond its stored expiry time. Either can end
   /// early, so the key is checked again after [#EXTENDED_CHECK_MICROS] at the latest.
-  private static ItemHead withExtendedExpiry(ItemHead head, ItemMoves moves) {
-    return head.expireAt() > moves.now()
+  private static ItemHead withExtendedExpiry(ItemHead head, TurnContext turn) {
+    return head.expireAt() > turn.now()
         ? head
-        : head.withExpireAt(Math.min(moves.expiry(head), moves.now() + EXTENDED_CHECK_MICROS));
+        : head.withExpireAt(Math.min(turn.expiry(head), turn.now() + EXTENDED_CHECK_MICROS));
   }
 }

@@ -11,8 +11,8 @@ import io.querator.queue.flow.FlowControl;
 import io.querator.queue.flow.GroupSearch;
 import io.querator.queue.memory.PartitionMemory;
 import io.querator.queue.turn.IncomingItems;
-import io.querator.queue.turn.ItemMoves;
 import io.querator.queue.turn.RemovalCommands;
+import io.querator.queue.turn.TurnContext;
 import io.querator.storage.item.ItemAlias;
 import io.querator.storage.item.ItemExtra;
 import io.querator.storage.item.ItemFlow;
@@ -34,7 +34,7 @@ import org.jspecify.annotations.Nullable;
 /// For example, if an item of the group `reindex` is waiting, a new unique item of that group is
 /// skipped, and the result has the id of the waiting item.
 public final class UniqueProduce {
-  private final ItemMoves moves;
+  private final TurnContext turn;
   private final PartitionMemory memory;
   private final IncomingItems incoming;
   private final List<NewItem> items;
@@ -48,11 +48,11 @@ public final class UniqueProduce {
   private final Map<ItemId, ItemId> localIds = new HashMap<>();
 
   /// Looks up the existing items that `items` could duplicate. Blocks.
-  public UniqueProduce(ItemMoves moves, IncomingItems incoming, List<NewItem> items) {
-    this.moves = moves;
+  public UniqueProduce(TurnContext turn, IncomingItems incoming, List<NewItem> items) {
+    this.turn = turn;
     this.incoming = incoming;
     this.items = items;
-    memory = moves.memory();
+    memory = turn.memory();
     identities = items.stream().map(incoming::identity).toList();
     Set<ItemFlow> wanted = new HashSet<>();
     boolean protectsStarted = false;
@@ -63,7 +63,7 @@ public final class UniqueProduce {
         protectsStarted |= unique.protectsStarted();
       }
     }
-    existing = new Duplicates(moves, incoming, wanted, protectsStarted);
+    existing = new Duplicates(turn, incoming, wanted, protectsStarted);
   }
 
   public Produced add(long createdAt) {
@@ -82,13 +82,13 @@ public final class UniqueProduce {
         ids.add(original);
       }
     }
-    moves.totals().produced += items.size() - duplicates.size();
-    if (moves.settings().keeping().keeps() && !duplicates.isEmpty()) {
+    turn.totals().produced += items.size() - duplicates.size();
+    if (turn.settings().keeping().keeps() && !duplicates.isEmpty()) {
       List<ItemId> current = List.copyOf(ids);
       useFirstIds();
       addAliases(current, createdAt);
     }
-    moves.proveOwnership();
+    turn.proveOwnership();
     return new Produced(Produced.Result.ADDED, ids, duplicates);
   }
 
@@ -103,7 +103,7 @@ public final class UniqueProduce {
       }
     }
     if (!aliased.isEmpty()) {
-      new ExtraAliases(moves).add(aliased, createdAt);
+      new ExtraAliases(turn).add(aliased, createdAt);
     }
   }
 
@@ -114,7 +114,7 @@ public final class UniqueProduce {
       boolean within = requireNonNull(items.get(i).unique()).during() == Unique.While.WITHIN;
       (within ? inPeriod : inQueue).add(ids.get(i));
     }
-    FirstIds finder = new FirstIds(moves);
+    FirstIds finder = new FirstIds(turn);
     Map<ItemId, ItemId> first = new HashMap<>(finder.ofRows(inQueue));
     first.putAll(finder.ofKeys(inPeriod));
     ids.replaceAll(id -> first.getOrDefault(id, id));
@@ -136,7 +136,7 @@ public final class UniqueProduce {
       for (KeyHash hash : identity.keys()) {
         KeyEntry key = UniqueKeys.find(hash, incoming);
         UniqueRecord last = key == null ? null : UniqueRecord.decode(key);
-        if (last != null && last.until() > moves.now() + memory.clockOffset) {
+        if (last != null && last.until() > turn.now() + memory.clockOffset) {
           return ItemId.of(memory.key(), last.placedAt(), last.position());
         }
       }
@@ -150,7 +150,7 @@ public final class UniqueProduce {
     FlowControl flow = memory.flow();
     long place = flow.groups.place(old.position());
     existing.remove(old);
-    new RemovalCommands(moves, Map.of()).deleteUnleased(old);
+    new RemovalCommands(turn, Map.of()).deleteUnleased(old);
     // The new item inherits the old item's place only if no other item waits in the subqueue.
     // Otherwise it goes behind the others, so that the newest item is processed last.
     boolean alone =
@@ -163,7 +163,7 @@ public final class UniqueProduce {
         && head.subqueue() == old.subqueue()
         && flow.groups.hasSpareMarkers()) {
       flow.subqueues.remove(head);
-      flow.addMarker(head, place, Command.AT_ONCE, moves.changes());
+      flow.addMarker(head, place, Command.AT_ONCE, turn.changes());
       flow.add(head);
     }
     return head;
@@ -192,8 +192,8 @@ public final class UniqueProduce {
     }
     if (unique != null && (head.isScheduled() || unique.during() == Unique.While.WITHIN)) {
       for (KeyHash hash : identity.keys()) {
-        long until = UniqueKeys.remember(hash, head, unique.windowMicros(), moves, incoming);
-        moves.pin(incoming.hashedSubqueue(item.content()), 0, until);
+        long until = UniqueKeys.remember(hash, head, unique.windowMicros(), turn, incoming);
+        turn.pin(incoming.hashedSubqueue(item.content()), 0, until);
       }
     }
   }

@@ -5,7 +5,7 @@ import io.querator.queue.flow.FlowControl;
 import io.querator.queue.flow.FlowStats;
 import io.querator.queue.loop.LeaseOffer;
 import io.querator.queue.loop.VersionRecord;
-import io.querator.queue.turn.ItemMoves;
+import io.querator.queue.turn.TurnContext;
 import io.querator.storage.catalog.FlowLimit;
 import io.querator.storage.state.LeaseRecordKind;
 import org.jspecify.annotations.Nullable;
@@ -71,31 +71,31 @@ public final class LocalLimit {
     return scope.divided() ? Mode.PART : Mode.WHOLE;
   }
 
-  public PartAnswer change(PartChange change, ItemMoves moves) {
+  public PartAnswer change(PartChange change, TurnContext turn) {
     if (mode != Mode.PART) {
       return new PartAnswer(PartAnswer.NO_TICKET, 0, FlowStats.NONE);
     }
-    Throttle throttle = moves.memory().flow().throttle;
+    Throttle throttle = turn.memory().flow().throttle;
     switch (change) {
       case PartChange.Lower(var version, var atMost) -> {
-        if (version == moves.settings().scope().version()) {
+        if (version == turn.settings().scope().version()) {
           part = part.min(atMost);
-          ticket = versionRecord.write(version, moves);
-          return new PartAnswer(ticket, throttle.resize(current(), 0, moves.now()), stats(moves));
+          ticket = versionRecord.write(version, turn);
+          return new PartAnswer(ticket, throttle.resize(current(), 0, turn.now()), stats(turn));
         }
       }
       case PartChange.Raise(var shown, var atLeast, var tokens) -> {
         if (shown == ticket && ticket != PartAnswer.NO_TICKET) {
           part = part.max(atLeast);
           ticket = PartAnswer.NO_TICKET;
-          throttle.resize(current(), tokens, moves.now());
+          throttle.resize(current(), tokens, turn.now());
         }
       }
     }
-    return new PartAnswer(PartAnswer.NO_TICKET, 0, stats(moves));
+    return new PartAnswer(PartAnswer.NO_TICKET, 0, stats(turn));
   }
 
-  private static FlowStats stats(ItemMoves moves) {
-    return FlowStats.of(moves.memory(), LeaseOffer.of(moves.memory()).priority(), moves.totals());
+  private static FlowStats stats(TurnContext turn) {
+    return FlowStats.of(turn.memory(), LeaseOffer.of(turn.memory()).priority(), turn.totals());
   }
 }

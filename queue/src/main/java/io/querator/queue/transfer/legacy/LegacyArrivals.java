@@ -9,7 +9,7 @@ import io.querator.queue.cron.RunLabel;
 import io.querator.queue.transfer.TransferItem;
 import io.querator.queue.transfer.TransferTargets;
 import io.querator.queue.turn.IncomingItems;
-import io.querator.queue.turn.ItemMoves;
+import io.querator.queue.turn.TurnContext;
 import io.querator.storage.PartitionKey;
 import io.querator.storage.item.ItemExtra;
 import io.querator.storage.item.ItemHead;
@@ -18,10 +18,10 @@ import io.querator.storage.state.ReceivedRecord;
 
 /// Takes items that were sent with the protocol of 0.2.0. Owned by the partition loop; lives for
 /// one turn.
-public record LegacyArrivals(ItemMoves moves, IncomingItems incoming, TransferTargets targets) {
+public record LegacyArrivals(TurnContext turn, IncomingItems incoming, TransferTargets targets) {
   public boolean take(TransferCommand.LegacyTakeDead command) {
     incoming.prepare(command.dead().stream().map(TransferItem::content));
-    RedriveArrivals redriven = new RedriveArrivals(moves, incoming, targets);
+    RedriveArrivals redriven = new RedriveArrivals(turn, incoming, targets);
     redriven.prefetch(command.dead().stream().filter(this::isRedriven));
     for (TransferItem item : command.dead()) {
       if (ReceivedRecord.hashes(item.sourceId()).stream()
@@ -34,7 +34,7 @@ public record LegacyArrivals(ItemMoves moves, IncomingItems incoming, TransferTa
 
   /// This protocol does not say why an item is sent. That matters only in a queue with `keep`.
   private boolean isRedriven(TransferItem item) {
-    if (!moves.settings().keeping().keeps()) {
+    if (!turn.settings().keeping().keeps()) {
       return false;
     }
     ItemExtra extra = ItemExtra.decode(item.content().extra());
@@ -43,7 +43,7 @@ public record LegacyArrivals(ItemMoves moves, IncomingItems incoming, TransferTa
 
   private void add(TransferItem item, RedriveArrivals redriven) {
     if (RunLabel.is(item.sourceId())) {
-      CronRun.Ended run = new RunItems(moves, incoming).add(item);
+      CronRun.Ended run = new RunItems(turn, incoming).add(item);
       addKeys(item, new ReceivedRecord.Run(run.id().second(), run.id().serial(), run.skipped()));
       return;
     }
@@ -54,8 +54,8 @@ public record LegacyArrivals(ItemMoves moves, IncomingItems incoming, TransferTa
   }
 
   private void addKeys(TransferItem item, ReceivedRecord received) {
-    int minute = moves.memory().keyMinute(moves.now());
-    received.encode(item.sourceId(), minute).forEach(moves.changes()::addKey);
+    int minute = turn.memory().keyMinute(turn.now());
+    received.encode(item.sourceId(), minute).forEach(turn.changes()::addKey);
   }
 
   /// Reads the result of a cron run from one of its keys.

@@ -43,9 +43,11 @@ import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/// The state changes of an item: requeue, delay, wake, dead-letter, redrive and delete. Each method
-/// updates both the [PartitionMemory] and the turn's [TurnChanges], which keeps them consistent.
-/// Owned by the partition loop; lives for one turn.
+/// What all parts of a [Turn] share: the partition's memory and settings, the time, and the changes
+/// to commit. Owned by the partition loop; lives for one turn.
+///
+/// It also makes the state changes of an item: requeue, delay, wake, dead-letter, redrive and
+/// delete. Each updates both the [PartitionMemory] and the [TurnChanges], so that they agree.
 ///
 /// Rows never change in place, so an item changes its state by moving to a new position, which also
 /// gives it a new id. For example, a retry with a delay replaces the row with one that has a due
@@ -53,7 +55,7 @@ import org.jspecify.annotations.Nullable;
 ///
 /// Before an item is moved or deleted, the caller must remove it from its window. A leased item
 /// goes through [Attempts#end] instead.
-public final class ItemMoves {
+public final class TurnContext {
   /// A shorter delay than this is treated as no delay.
   static final long IMMEDIATE_MICROS = 100_000;
 
@@ -98,7 +100,7 @@ public final class ItemMoves {
     static final Failure NONE = new Failure("", 0);
   }
 
-  ItemMoves(
+  TurnContext(
       PartitionStore store,
       PartitionMemory memory,
       QueueSettings settings,
