@@ -303,12 +303,16 @@ final class Evidence {
         .anyMatch(failover -> overlaps(failover.span(), from, to));
   }
 
-  /// Whether a commit from the time when the node was cut off can have ended between two moments.
-  /// This can be well after the fault, because the nodes reconnect at different times.
-  boolean wasCutOff(String node, long from, long to) {
+  /// Whether a commit from the time when the node was broken or cut off can have ended between two
+  /// moments. This can be well after the fault, because the node must first reconnect.
+  boolean wasRecovering(String node, long from, long to) {
+    Span commit = new Span(from - COMMIT_TIMEOUT_NANOS, to);
     return cutOffs.stream()
-        .filter(cutOff -> cutOff.node().equals(node))
-        .anyMatch(cutOff -> cutOff.at() <= to && cutOff.at() + COMMIT_TIMEOUT_NANOS >= from);
+            .filter(cutOff -> cutOff.node().equals(node))
+            .anyMatch(cutOff -> commit.overlaps(new Span(cutOff.at(), cutOff.at())))
+        || faults.stream()
+            .filter(fault -> !fault.planned() && fault.target().equals(node))
+            .anyMatch(fault -> commit.overlaps(fault.span()));
   }
 
   /// Whether `span`, or the short time after it, overlaps the time between two moments.

@@ -63,7 +63,7 @@ final class StateRules {
       long before = last == null ? 0 : last.total();
       if (sample.total() > before
           && !evidence.disturbed(since, sample.at())
-          && !evidence.wasCutOff(sample.node(), since, sample.at())
+          && !evidence.wasRecovering(sample.node(), since, sample.at())
           && !evidence.failedOver(sample.node(), since, sample.at())) {
         violations.add(
             new Violation(

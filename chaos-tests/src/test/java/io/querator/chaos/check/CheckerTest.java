@@ -266,6 +266,17 @@ class CheckerTest extends WrittenHistory {
   }
 
   @Test
+  void passesALateFencedCommitOnlyOnTheNodeThatWasPaused() {
+    history.add(new Entry.Fenced(4_000 * MILLI, "n1", 0));
+    history.add(new Entry.Fenced(5_000 * MILLI, "n1", 1));
+    history.add(new Entry.Fault(span(1, 2), "pause-node", "n2", false));
+    assertThat(broken()).containsExactly(Rule.NOBODY_IS_FENCED_BY_A_PLANNED_MOVE);
+
+    history.add(new Entry.Fault(span(1, 2), "pause-node", "n1", false));
+    assertThat(broken()).isEmpty();
+  }
+
+  @Test
   void passesACommitOfANodeThatWasNotHeardOf() {
     history.add(new Entry.Failover(span(1, 2), "n1", "silent"));
     history.add(new Entry.Fenced(3 * MILLI, "n1", 1));
