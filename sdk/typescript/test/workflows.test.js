@@ -46,6 +46,15 @@ nodeTest("a topic is copied to its subscriptions", async ({ client, queue, newQu
   assert.deepEqual(await client.listSubscriptions(topic), []);
 });
 
+nodeTest("a subscription keeps its name, kinds and period", async ({ client, queue, newQueue }) => {
+  const topic = await newQueue({ topic: true });
+  const inHours = (hours) => new Date(Date.now() + hours * 3_600_000);
+  const given = { to: queue, name: "again", kinds: ["order.*"], since: inHours(-1), until: inHours(1) };
+  await client.subscribe(topic, given);
+  const [listed] = await client.listSubscriptions(topic);
+  for (const [name, value] of Object.entries(given)) assert.deepEqual(listed[name], value, name);
+});
+
 nodeTest("the parts of a kept job can still be read after it has ended", async ({ client, newQueue }) => {
   const queue = await newQueue({ keepMs: 60_000 });
   let parts;
