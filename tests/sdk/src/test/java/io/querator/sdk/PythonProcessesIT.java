@@ -8,7 +8,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /// Runs the Python SDK's slow tests, most of which kill a worker's child processes.
 ///
-/// One of them runs the command in `docs/guides/production.md`.
+/// One of them runs the command in `docs/guides/sdks.md`.
 @Tag("long")
 final class PythonProcessesIT {
   @Test
