@@ -53,9 +53,12 @@ record WorkerReasons(
   private static final String RESTART =
       " Check their logs and health probes, fix or cancel the jobs that hang, and restart them.";
   private static final String DEPLOY =
-      "Workers give back an item whose kind or arguments they do not know. Check their logs, and"
-          + " deploy the missing handler, accept a renamed argument under its old name too,"
-          + " list a removed argument as retired, or cancel the item.";
+      "Workers give back an item whose kind or arguments they do not know, and their logs name"
+          + " that kind or argument. List a removed argument as retired, or accept a renamed one"
+          + " under its old name too. For a new kind or argument, deploy workers that know it."
+          + " Otherwise, cancel the item.";
+  private static final String NEEDS_KEEP =
+      " The argument cannot be named here, because the queue has no keep.";
 
   /// Completes the answer about a queue.
   void writeForQueue(
@@ -69,7 +72,7 @@ record WorkerReasons(
     long released = releasedLately(condition);
     List<StorageItem> items = released > 0 ? givenBack(queue, context) : List.of();
     if (!items.isEmpty()) {
-      answer.addReasons(givenBackReason(items));
+      answer.addReasons(givenBackReason(queue, items));
       if (released * 2 > condition.leasedLately()) {
         replaceAdvice(answer, DEPLOY);
       }
@@ -84,7 +87,7 @@ record WorkerReasons(
     if (stored.unreadable().isPresent()) {
       replaceAdvice(answer, StepReasons.DEPLOY);
     } else if (hasWorkers(queue) && isOftenReleased(item) && !explains(stored, item)) {
-      answer.addReasons(givenBackReason(List.of(item)));
+      answer.addReasons(givenBackReason(queue, List.of(item)));
       replaceAdvice(answer, DEPLOY);
     }
   }
@@ -192,7 +195,7 @@ record WorkerReasons(
         || (stored.hasEarlierRounds() && !item.hasEnqueueAt() && item.getGroup().isEmpty());
   }
 
-  private static QueueReason givenBackReason(List<StorageItem> items) {
+  private static QueueReason givenBackReason(ServedQueue queue, List<StorageItem> items) {
     String kinds =
         items.stream()
             .map(StorageItem::getKind)
@@ -204,7 +207,8 @@ record WorkerReasons(
     String text =
         "Workers have given back %s of the kind %s, up to %s."
             .formatted(Words.count(items.size(), "item"), kinds, Words.count(releases, "time"));
-    return Reasons.reason(GIVEN_BACK, items.size(), text, DEPLOY);
+    boolean keeps = queue.record().definition().keeping().keeps();
+    return Reasons.reason(GIVEN_BACK, items.size(), text, keeps ? DEPLOY : DEPLOY + NEEDS_KEEP);
   }
 
   private static void replaceAdvice(QueueExplainResponse.Builder answer, String advice) {

@@ -102,6 +102,9 @@ class ExplainIT {
           .untilAsserted(() ->
               assertThat(explain(server.api(), queue, id).getReasonsList())
                   .noneMatch(reason -> reason.getAdvice().contains("Start"))
+                  .anySatisfy(reason ->
+                      assertThat(reason.getAdvice())
+                          .contains("logs name that kind or argument", "retired", "has no keep"))
                   .extracting(QueueReason::getText)
                   .contains("Workers have given back 1 item of the kind 'purge', up to 3 times."));
     }
