@@ -67,8 +67,27 @@ final class Attempt {
   static final class Unwind extends Error {
     private static final long serialVersionUID = 1;
 
+    /// The attempt that has refused a call outside any step, if that is the cause.
+    private final transient @Nullable Attempt refusedBy;
+
     Unwind() {
+      this(null);
+    }
+
+    private Unwind(@Nullable Attempt refusedBy) {
       super("this attempt has ended, for example because the job waits", null, false, false);
+      this.refusedBy = refusedBy;
+    }
+
+    /// `Future.get` calls this on the thread that waits. If that thread runs a step, the refused
+    /// call was inside that step, which must not be stored without it.
+    @Override
+    public @Nullable String getMessage() {
+      RunningStep reader = RunningStep.current();
+      if (reader != null && reader.attempt.equals(refusedBy)) {
+        reader.incomplete = true;
+      }
+      return super.getMessage();
     }
   }
 
@@ -285,7 +304,7 @@ final class Attempt {
       if (halted) {
         markCreator();
       }
-      throw unwind();
+      throw enclosing == null && rules.since06() ? new Unwind(this) : unwind();
     }
   }
 

@@ -40,7 +40,7 @@ final class RunningStep {
 
   @Nullable String warningOnReturn;
 
-  /// Set by a thread that this step has created, if a step on it has failed or could not start.
+  /// An inner step on another thread has failed or could not start.
   volatile boolean incomplete;
 
   /// Null unless the handler could cancel this step, because it runs on another thread.

@@ -10,6 +10,7 @@ import io.querator.client.work.Item;
 import io.querator.client.work.Loop;
 import io.querator.client.work.Reject;
 import io.querator.client.work.Strictness;
+import java.util.concurrent.CancellationException;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.ExecutionException;
@@ -136,6 +137,24 @@ final class StepThreadsTest extends WorkflowFixture {
     node.run(tasks.worker().handleVoid(WORKFLOW.maxAttempts(1), handler).build());
 
     assertRejected("the step 'card' was cancelled");
+  }
+
+  @Test
+  void runsNoFallbackAfterTheFutureInsideAStepWasCancelled() {
+    CompletableFuture<String> answer = new CompletableFuture<>();
+    answer.cancel(false);
+    Handler<Input> handler =
+        item -> {
+          try {
+            item.onceFuture("card", String.class, () -> answer);
+          } catch (CancellationException e) {
+            step(item, "invoice");
+          }
+        };
+
+    node.run(tasks.worker().handleVoid(WORKFLOW.maxAttempts(1), handler).build());
+
+    assertRejected("CancellationException");
   }
 
   @Test

@@ -3,6 +3,7 @@ package io.querator.client.task;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.querator.client.QueratorClient;
+import io.querator.client.message.Checkpoint;
 import io.querator.client.message.QueueRedriveRequest;
 import io.querator.client.work.Item;
 import io.querator.client.work.Loop;
@@ -108,12 +109,39 @@ final class StrayStepsTest extends WorkflowFixture {
           "pay",
           () -> {
             swallow(() -> item.once("card", this::charge));
-            swallow(() -> step(item, "mail"));
+            Future<?> unread = submit(() -> step(item, "mail"));
+            submit(() -> effects.add(unread.isDone())).get();
           });
       item.once("card", this::charge);
     });
 
-    assertRejected("'mail' " + SKIPPED, "declined", "swallowed", "swallowed", "charged");
+    assertRejected("'mail' " + SKIPPED, "declined", "swallowed", true, "charged");
+  }
+
+  @Test
+  void repeatsAStepWhoseInnerStepWasRefusedAfterASiblingFailed() {
+    CountDownLatch started = new CountDownLatch(1);
+    CountDownLatch failed = new CountDownLatch(1);
+
+    run(item -> {
+      Item.Action pack =
+          () -> {
+            started.countDown();
+            failed.await();
+            swallow(() -> step(item, "label"));
+          };
+      Future<?> outer = fork(() -> item.once("pack", pack));
+      started.await();
+      try {
+        item.once("card", this::charge);
+      } finally {
+        failed.countDown();
+      }
+      outer.get();
+    });
+
+    assertThat(effects).containsExactlyInAnyOrder("declined", "swallowed", "charged", "label");
+    assertThat(checkpoints()).map(Checkpoint::getName).contains("card", "label", "pack");
   }
 
   @Test
