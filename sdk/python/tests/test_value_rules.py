@@ -363,3 +363,40 @@ def test_a_loop_without_a_type_cannot_erase_a_field_of_newer_code(older, initial
         simulation.run(60)
     expected = {"id": 1, "refunded": True, "by": "newer"} if has_waited else older(stored)
     assert simulation.client.result("jobs", job.id) == expected
+
+
+def polling(state):
+    current_item().pause("wait", 60)
+    if state["round"] == 0:
+        return Again({"round": 1, "cursor": "a"})
+    return Again({"round": 2}) if state["round"] == 1 else state
+
+
+def older_polling(state):
+    current_item().pause("wait", 60)
+    current_item().once("cursor", lambda: 0)
+    return Again({"round": 2}) if state["round"] == 1 else state
+
+
+def wrapped(body):
+    return lambda state: body(state)
+
+
+@pytest.mark.parametrize(
+    ("adds", "drops", "state"),
+    [
+        (polling, polling, "completed"),
+        (polling, older_polling, "scheduled"),
+        (wrapped(polling), wrapped(older_polling), "scheduled"),
+    ],
+)
+def test_only_the_function_that_has_added_a_field_to_a_loop_can_drop_it(adds, drops, state):
+    def worker(body):
+        return Worker("jobs", lambda item: Done(item.loop("a", body, {"round": 0})), strict="0.6")
+
+    simulation = Simulation(worker(adds))
+    job = simulation.client.produce("jobs", 0)
+    simulation.run(90)
+    simulation.deploy(worker(drops))
+    simulation.run(200)
+    assert simulation.client.find("jobs", job.id).status == state

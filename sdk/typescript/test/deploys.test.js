@@ -237,3 +237,26 @@ test("the earlier modes warn of a field that a schema drops", async (t) => {
   );
   await until(() => /payload leaves out dryRun.*result leaves out tax/.test(warnings.join()));
 });
+
+test("only the function that has added a field to a loop can drop it", async () => {
+  const polling = (item) => async (state) => {
+    if (state.n === 0) return new Again({ n: 1, cursor: "a" });
+    return state.n === 1 ? item.waitFor("go").then(() => new Again({ n: 2 })) : state;
+  };
+  const older = (item) => (state) =>
+    state.n === 1 ? item.once("cursor", () => 0).then(() => new Again({ n: 2 })) : state;
+  const wrapped = (body) => (item) => (state) => body(item)(state);
+  const version = (body) => (item) => item.loop("a", body(item), { n: 0 });
+  for (const [adds, drops] of [
+    [polling, polling],
+    [polling, older],
+    [wrapped(polling), wrapped(older)],
+  ]) {
+    const { job, deploy } = await deployable();
+    await deploy(version(adds));
+    await job.signal("go");
+    const { unreadable } = await deploy(version(drops));
+    if (adds === drops) assert.equal((await job.status()).state, "completed");
+    else assert.match(unreadable, /cursor is unknown/);
+  }
+});

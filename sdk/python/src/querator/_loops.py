@@ -9,7 +9,7 @@ from typing import Any, get_args, get_origin
 
 from ._handles import mentions_handle
 from ._journal import FRESH, LOOP_PREFIX, Json, Round, require_name
-from ._misfits import unknown_problem
+from ._loop_fields import LoopFields, fields_of
 from ._outputs import Again, Done, Split
 from ._payload_types import UNIONS, options_of
 from ._policy import require_retired
@@ -18,7 +18,6 @@ from ._step_values import Codec
 from ._steps import begin
 from ._stray_steps import require_none_skipped
 from ._unread_rejections import require_all_read
-from ._unreadable import leave_or_warn
 from ._values import annotation_of, require_json_type
 
 _NAME_BYTES_MAX = 128
@@ -34,8 +33,8 @@ async def loop(
     state_type, result_type = _types_of(call, name, body)
     states = Codec(call, name, state_type, retired, "loop", is_state=True)
     results = Codec(call, name, result_type, retired, "loop")
-    # Without a type, only the initial state says which fields this code knows.
-    known = set(initial) if state_type is Any and isinstance(initial, dict) else None
+    is_untyped = state_type is Any and isinstance(initial, dict)
+    known = LoopFields(call, name, body, initial) if is_untyped else None
     older_threads = frozenset(threading.enumerate()) if call.is_in_handlers_thread() else None
     _enter(call, Round(call.journal, name, 0, None))
     try:
@@ -50,15 +49,16 @@ async def loop(
             if stored.get("finished"):
                 return results.read(stored)
             current = call.journal.round = Round(call.journal, name, stored["round"], older_threads)
-            state, unknown = states.read(stored), set()
-            if known is not None and FRESH not in stored and isinstance(state, dict):
-                unknown = state.keys() - known
+            state = states.read(stored)
+            before = fields_of(state)
             returned = await _run_round(call, current, body, state)
             if isinstance(returned, Done | Split):
                 call.reject_unstorable(name, "return Done or Split from the handler, after the loop")
             if isinstance(returned, Again):
-                if unknown and returned.state is not state:
-                    _require_kept(call, name, unknown, returned.state)
+                if known and isinstance(returned.state, dict):
+                    if FRESH not in stored and returned.state is not state:
+                        known.require_known(before - returned.state.keys())
+                    await known.record(returned.state.keys() - before)
                 fields: Json = {"value": states.write(returned.state)}
             else:
                 if result_type == state_type or type(returned) in options_of(state_type):
@@ -69,13 +69,6 @@ async def loop(
                 call.journal.forget(current)
     finally:
         call.journal.round = None
-
-
-def _require_kept(call: StepCall, name: str, unknown: set[str], state: object) -> None:
-    """Newer code may have added these fields. They are not carried, as the round may mean to drop them."""
-    if isinstance(state, dict) and (erased := unknown - state.keys()):
-        advice = "copy it to the next state, name it in the initial state, or annotate the state"
-        leave_or_warn(call, f"the loop {name!r}", f"{unknown_problem(erased)}, and would erase it ({advice})")
 
 
 def _enter(call: StepCall, start: Round) -> None:

@@ -89,6 +89,8 @@ export class Recording {
         this.#finish(this.#call(names.next(branches.scope, "loop", name)), { value: null });
         return round(state);
       };
+      // `LoopFields` identifies the function by its source.
+      recording.toString = () => String(round);
       return (loop as Method)(name, recording, ...values);
     };
     Object.assign(item, { saved: recordingSaved, loop: recordingLoop });

@@ -3,11 +3,11 @@ import { Again, type LoopOptions } from "../checkpoints.js";
 import { checkName } from "../checks.js";
 import type { Checkpoint } from "../messages.js";
 import { checkOptions } from "../options.js";
-import { refuseOrWarn } from "../strictness.js";
 import { isObject, isPlainObject, type Fields } from "../values/objects.js";
 import { Shape, unknownText, VALUE_OPTIONS } from "../values/shape.js";
 import { absentFields } from "../values/unknown-fields.js";
 import type { StepContext } from "./context.js";
+import { fieldsOf, LoopFields } from "./loop-fields.js";
 import { PREFIX, Scope } from "./scope.js";
 
 const NAME_BYTES_MAX = 128;
@@ -35,21 +35,25 @@ export class Loops {
     const shapes = loopShapes(options);
     let stored = await branches.start<Checkpoint>(() => this.#begin(name, body, initial, shapes.state));
     let carried: Fields | undefined;
-    // Only the first state of an attempt can come from other code.
-    let undeclared =
-      shapes.state.schema || stored.finished ? [] : this.#undeclaredFields(stored, initial, shapes.state);
+    const first = stored;
+    const known =
+      !options.schema && isPlainObject(initial) && new LoopFields(this.context, name, String(body), fieldsOf(initial));
     try {
       while (!stored.finished) {
         const scope = new Scope({ loop: name, number: stored.round! });
         const { state, added } = await this.#read(name, stored, shapes.state);
+        const before = fieldsOf(state);
         const returned = await branches.runRound(scope, () => body(state as never));
         await awaits.finish(scope);
         while (scope.running.size > 0) await Promise.all(scope.running);
         scope.ended = true;
         if (errors.guard && !branches.halt) await errors.guard.check();
-        if (returned instanceof Again && returned.state !== state && !branches.halt)
-          this.#checkKept(name, undeclared, returned.state);
-        undeclared = [];
+        const next: unknown = returned instanceof Again && returned.state;
+        if (known && isPlainObject(next) && !branches.halt) {
+          // Only the first state of an attempt can come from other code.
+          if (stored === first && next !== state) known.checkKept(before, next);
+          if (this.context.isCurrent) await branches.start(() => known.recordAdded(before, next));
+        }
         carried = added && (returned instanceof Again ? added : carriedByResult(added, returned, state, options));
         stored = await branches.start(() => this.#advance(scope, returned, shapes, carried));
       }
@@ -101,24 +105,6 @@ export class Loops {
     if (absent) throw values.unreadable(subject, `${unknownText(added)}, and ${absent} is missing`);
     for (const field of added) delete (json as Fields)[field];
     return { state: await values.restore(subject, json, shape), added: fields };
-  }
-
-  /** Without a schema, only the initial state says which fields this code knows. */
-  #undeclaredFields(stored: Checkpoint, initial: unknown, shape: Shape): string[] {
-    if (!isPlainObject(initial)) return [];
-    const state = shape.withoutRetired(this.context.records.decode(stored));
-    return isPlainObject(state) ? Object.keys(state).filter((field) => !Object.hasOwn(initial, field)) : [];
-  }
-
-  /** Newer code may have added these fields. The round may also mean to drop them, so they are not carried over. */
-  #checkKept(name: string, undeclared: string[], next: unknown): void {
-    const erased = isPlainObject(next) ? undeclared.filter((field) => !Object.hasOwn(next, field)) : [];
-    if (erased.length === 0) return;
-    refuseOrWarn(
-      this.context.links.rules.strict,
-      `${unknownText(erased)}, and the loop would erase it (copy it to the next state, name it in the initial state, or declare a schema)`,
-      (problem) => this.context.values.unreadable(`the loop '${name}'`, problem),
-    );
   }
 
   async #advance(scope: Scope, returned: unknown, shapes: Shapes, carried?: Fields): Promise<Checkpoint> {

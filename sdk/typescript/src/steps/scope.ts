@@ -12,6 +12,7 @@ export const PREFIX = {
   woken: "querator:woken:",
   parts: "querator:parts:",
   taken: "querator:taken:",
+  fields: "querator:fields:",
   loop: "querator:loop:",
   round: "querator:round:",
 };
