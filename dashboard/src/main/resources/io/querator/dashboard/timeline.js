@@ -16,7 +16,7 @@ const LETTERS = '0123456789ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz'
 const EPOCH = 1_400_000_000n;
 
 /** @type {Record<string, string>} */
-const DEATHS = { attempts: 'it failed too often', expired: 'it expired', rejected: 'a consumer rejected it', no_queue: 'its queue was deleted', removed: 'it was deleted', cancelled: 'it was cancelled' };
+const DEATHS = { attempts: 'it failed too often', expired: 'it expired', rejected: 'its handler rejected it', no_queue: 'its queue was deleted', removed: 'it was deleted', cancelled: 'it was cancelled' };
 
 /** @param {string} [reason] */
 export const deathText = (reason = '') => DEATHS[reason] ?? reason;
