@@ -21,7 +21,7 @@ public final class CancelMemory {
   public final CancelledLeases leases;
   public final Tombstones tombstones;
   public final OutgoingCancellations outgoing = new OutgoingCancellations();
-  final CancelledJobs jobs = new CancelledJobs();
+  public final CancelledJobs jobs = new CancelledJobs();
   private final PartitionMemory memory;
 
   public CancelMemory(PartitionMemory memory) {
@@ -54,10 +54,5 @@ public final class CancelMemory {
       page = store.state(memory.opened(), kind, after, PAGE_RECORDS);
       page.forEach(action);
     } while (page.size() == PAGE_RECORDS);
-  }
-
-  /// Returns when a turn is needed even if no command arrives, or [Long#MAX_VALUE].
-  public long nextStep() {
-    return leases.hasEnded() ? Long.MIN_VALUE : Math.min(tombstones.nextStep(), jobs.nextStep());
   }
 }

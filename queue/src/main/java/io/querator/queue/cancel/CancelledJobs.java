@@ -18,7 +18,7 @@ import java.util.Set;
 
 /// Reads, writes and expires the [CancelledJobRecord]s, none of which is kept in memory. Owned by
 /// the partition loop.
-final class CancelledJobs {
+public final class CancelledJobs {
   private static final int PAGE_KEYS = 1_000;
 
   /// Expiry times are rounded up to this, so that the keys are read at most once in such a period.
@@ -31,7 +31,7 @@ final class CancelledJobs {
     sweep.watch(now);
   }
 
-  long nextStep() {
+  public long nextStep() {
     return sweep.nextStep();
   }
 
@@ -73,8 +73,8 @@ final class CancelledJobs {
     return micros;
   }
 
-  /// Deletes one page of expired keys if that is due. Blocks in that case.
-  void step(TurnContext turn) {
+  /// Deletes one page of expired keys. Blocks.
+  public void step(TurnContext turn) {
     sweep.step(turn, page -> deleteExpired(page, turn));
   }
 

@@ -96,7 +96,7 @@ public final class CancelledLeases {
     }
   }
 
-  boolean hasEnded() {
+  public boolean hasEnded() {
     return !ended.isEmpty();
   }
 

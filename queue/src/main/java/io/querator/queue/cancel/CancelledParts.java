@@ -144,7 +144,6 @@ public record CancelledParts(PartitionStore store, TurnContext turn, CancelTarge
   /// Runs the next pages of the sweeps that are due. Must be called after the turn's timeouts, and
   /// before its commands.
   public void sweep() {
-    cancels().jobs.step(turn);
     Tombstones tombstones = cancels().tombstones;
     if (!tombstones.isEmpty()) {
       tombstones.swept(

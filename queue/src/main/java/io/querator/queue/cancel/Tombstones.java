@@ -87,7 +87,7 @@ public final class Tombstones {
     }
   }
 
-  long nextStep() {
+  public long nextStep() {
     return swept.isEmpty() ? Math.min(unsent.nextStep(), items.nextStep()) : Long.MIN_VALUE;
   }
 

@@ -37,12 +37,12 @@ public final class ChainMemory {
   /// The sweep over the records of [GroupHolds].
   public final KeySweep groupHolds = new KeySweep(KeyKind.GROUP_HOLD, PAGE_KEYS);
 
-  final KeySweep extraAliases = new KeySweep(KeyKind.EXTRA_ALIAS, ExtraAliases.PAGE_KEYS);
-  final Subscriptions subscriptions = new Subscriptions();
-  final KeptSweep keptSweep = new KeptSweep();
-  final JoinSweep joinSweep = new JoinSweep();
+  public final KeySweep extraAliases = new KeySweep(KeyKind.EXTRA_ALIAS, ExtraAliases.PAGE_KEYS);
+  public final Subscriptions subscriptions = new Subscriptions();
+  public final KeptSweep keptSweep = new KeptSweep();
+  public final JoinSweep joinSweep = new JoinSweep();
   final KeptJoins keptJoins = new KeptJoins();
-  final LocationBackfill locations = new LocationBackfill();
+  public final LocationBackfill locations = new LocationBackfill();
 
   /// Whether the partition may have [ParkedJobs]. If not, no turn looks for any.
   public boolean hasParkedJobs;
@@ -120,7 +120,7 @@ public final class ChainMemory {
 
   /// Resets [#hasParkedJobs] within a minute after the last record was deleted. Must be called
   /// before the turn's commands. May block.
-  void recheckParkedJobs(PartitionStore store, long now) {
+  public void recheckParkedJobs(PartitionStore store, long now) {
     if (hasParkedJobs && now >= parkedCheckAt) {
       parkedCheckAt = now + PARKED_CHECK_MICROS;
       hasParkedJobs = ParkedJobs.mayExist(store, memory.opened());
@@ -169,8 +169,13 @@ public final class ChainMemory {
   /// Whether an earlier owner knew a newer definition of the queue. Acting on the older one could
   /// delete kept items too early, or restart a subscription. A damaged summary cannot rule that
   /// out. Once it has been replaced, only deletions wait; see [Damage#holdsKeptItems].
-  boolean isOutdated(QueueSettings settings) {
+  public boolean isOutdated(QueueSettings settings) {
     return damaged != null || settings.scope().version() < definedAt;
+  }
+
+  /// Records that the partition acts on `settings`, which makes all earlier ones outdated.
+  public void actOn(QueueSettings settings) {
+    definedAt = settings.scope().version();
   }
 
   /// See [ChainSummary#nestedQueues].
@@ -199,35 +204,17 @@ public final class ChainMemory {
     return kept > 0;
   }
 
-  /// Returns when a turn is needed even if no command arrives, or [Long#MAX_VALUE].
-  public long nextStep(QueueSettings settings) {
-    if (!inUse) {
-      return settings.keeping().keeps() ? Long.MIN_VALUE : Long.MAX_VALUE;
-    }
-    if (damaged != null || mustLockOut(settings)) {
-      return Long.MIN_VALUE;
-    }
-    if (settings.keeping().topic() && !settings.paused() && memory.ready() > 0) {
-      return Long.MIN_VALUE;
-    }
-    if (keptJoins.isDue(this) || (settings.keeping().keeps() && locations.from() == 0)) {
-      return Long.MIN_VALUE;
-    }
-    long next = joinSweep.nextStep(this);
-    next = Math.min(next, suspended.nextStep());
-    next = Math.min(next, locations.nextStep());
-    next = Math.min(next, tenants.nextStep());
-    next = Math.min(next, Math.min(groupHolds.nextStep(), extraAliases.nextStep()));
-    if (isOutdated(settings)) {
-      return next;
-    }
-    next = Math.min(next, keptSweep.nextStep(memory, settings));
-    return Math.min(next, subscriptions.nextStep(memory, settings));
+  /// Whether a [ChainTurn] would write something even without a command.
+  public boolean hasUnwrittenState(QueueSettings settings) {
+    boolean keeps = settings.keeping().keeps();
+    return inUse
+        ? damaged != null || keptJoins.isDue(this) || (keeps && locations.from() == 0)
+        : keeps;
   }
 
   /// Whether version 0.4.0, which would ignore the queue's failure handlers, could still open the
   /// partition.
-  boolean mustLockOut(QueueSettings settings) {
+  public boolean mustLockOut(QueueSettings settings) {
     return !settings.keeping().failureHandlers().isEmpty()
         && !memory.checkpoints.usesLoopAndHandlerFormat();
   }

@@ -7,7 +7,6 @@ import io.querator.queue.Command;
 import io.querator.queue.DropReason;
 import io.querator.queue.flow.GroupHolds;
 import io.querator.queue.memory.PartitionMemory;
-import io.querator.queue.transfer.TransferTargets;
 import io.querator.queue.turn.IncomingItems;
 import io.querator.queue.turn.TurnContext;
 import io.querator.storage.PartitionStore;
@@ -266,28 +265,9 @@ public final class ChainTurn {
     }
   }
 
-  /// Copies items for subscriptions and deletes old rows, if that is due. Must be called before the
-  /// turn's commands. May block.
-  public void advanceTime(TransferTargets targets) {
-    if (!chains.isInUse()) {
-      return;
-    }
-    if (chains.mustLockOut(turn.settings())) {
-      turn.useLoopAndHandlerFormat();
-    }
-    chains.suspended.step(store, turn.now());
-    // This reads the stored locations, so it must precede the step that adds the missing ones.
-    chains.extraAliases.step(turn, page -> new ExtraAliases(turn).deleteUnused(page));
-    chains.locations.step(store, turn);
-    chains.tenants.step(store, turn);
-    if (!chains.isOutdated(turn.settings())) {
-      chains.definedAt = turn.settings().scope().version();
-      chains.subscriptions.step(turn, reader(), targets);
-      chains.keptSweep.step(turn, reader());
-    }
-    chains.joinSweep.step(turn);
-    chains.groupHolds.step(turn, page -> turn.holds().deleteExpired(page));
-    chains.recheckParkedJobs(store, turn.now());
+  /// Reads one page of [ExtraAliases], and deletes those that are unused. Blocks.
+  public void sweepExtraAliases() {
+    chains.extraAliases.step(turn, new ExtraAliases(turn)::deleteUnused);
   }
 
   /// Writes the consequences of everything that was recorded. Must be called once, after the turn's

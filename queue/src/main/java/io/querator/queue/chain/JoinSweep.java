@@ -14,7 +14,7 @@ import java.util.List;
 /// Deletes the results of parts after their parent has split again, or has ended and is no longer
 /// kept. Owned by the partition loop.
 
-final class JoinSweep {
+public final class JoinSweep {
   private static final int JOINS_MAX = 250;
 
   /// The pause when nothing is left, so that the results of small joins are deleted in batches.
@@ -25,16 +25,13 @@ final class JoinSweep {
 
   private long notBefore;
 
-  long nextStep(ChainMemory chains) {
+  public long nextStep(ChainMemory chains) {
     return chains.finishedJoins == 0 ? Long.MAX_VALUE : notBefore;
   }
 
-  /// Deletes one page of rows if that is due. Blocks in that case.
-  void step(TurnContext turn) {
+  /// Deletes one page of rows. Blocks.
+  public void step(TurnContext turn) {
     ChainMemory chains = turn.memory().chains;
-    if (turn.now() < nextStep(chains)) {
-      return;
-    }
     List<KeyEntry> joins =
         finished.first(JOINS_MAX, turn.rows()).stream().filter(FinishedJoinRecord::is).toList();
     List<DueRange> ranges =

@@ -14,7 +14,7 @@ import java.util.Set;
 /// Deletes kept items when their time is over. Their positions are in the order in which they
 /// ended, so the sweep only reads the oldest rows. Owned by the partition loop.
 
-final class KeptSweep {
+public final class KeptSweep {
   /// The pause after all due rows were deleted, so that rows are deleted in batches.
   private static final long PAUSE_MICROS_MAX = 1_000_000;
 
@@ -38,7 +38,7 @@ final class KeptSweep {
     oldestEndedAt = time;
   }
 
-  long nextStep(PartitionMemory memory, QueueSettings settings) {
+  public long nextStep(PartitionMemory memory, QueueSettings settings) {
     return !memory.chains.hasItemsToSweep()
         ? Long.MAX_VALUE
         : Math.max(
@@ -46,12 +46,12 @@ final class KeptSweep {
             memory.clock.hold().postpone(oldestEndedAt + Micros.of(settings.keeping().keep())));
   }
 
-  /// Deletes one page of rows if that is due. Blocks in that case.
-  void step(TurnContext turn, ChainReader reader) {
+  /// Deletes one page of rows. Blocks.
+  public void step(TurnContext turn) {
+    ChainReader reader = turn.chain().reader();
     PartitionMemory memory = turn.memory();
     ChainMemory chains = memory.chains;
-    if (turn.now() < nextStep(memory, turn.settings())
-        || chains.subscriptions.hasRepairedRows(memory.damage)) {
+    if (chains.subscriptions.hasRepairedRows(memory.damage)) {
       return;
     }
     long expiredBy = memory.clock.hold().expiredBy(turn.now());

@@ -15,7 +15,7 @@ import org.jspecify.annotations.Nullable;
 /// Adds the [LocationRecord]s that older items lack: those that moved before their queue had
 /// `keep`, and those that version 0.3.0 has redriven. It reads the unfinished items once, a page in
 /// each turn. Afterwards no lookup has to scan. Owned by the partition loop.
-final class LocationBackfill {
+public final class LocationBackfill {
   private static final int PAGE_ROWS = 500;
 
   /// The pause between two pages, which leaves most of the loop's time to other work.
@@ -52,13 +52,13 @@ final class LocationBackfill {
     return cursor == null;
   }
 
-  long nextStep() {
+  public long nextStep() {
     return cursor == null ? Long.MAX_VALUE : notBefore;
   }
 
   /// Reads the next page if that is due. This must precede [DepartureEffects], which deletes the
   /// locations of the rows that move in this turn.
-  void step(PartitionStore store, TurnContext turn) {
+  public void step(PartitionStore store, TurnContext turn) {
     while (cursor != null && notBefore <= turn.now()) {
       List<ItemHead> page = cursor.read(store, turn.memory().opened(), PAGE_ROWS);
       addLocations(page.stream().filter(cursor::covers).toList(), turn);

@@ -47,7 +47,7 @@ import org.slf4j.LoggerFactory;
 /// has been delivered. A cursor may take that page early if another cursor reads it, so that
 /// subscriptions stay together and share their reads. A target that is unavailable therefore costs
 /// at most two pages of rows.
-final class Subscriptions {
+public final class Subscriptions {
 
   /// Once a turn has copied this much, the other subscriptions wait for the next turn.
   private static final long TURN_BYTES = 4 << 20;
@@ -187,7 +187,7 @@ final class Subscriptions {
     return oldest;
   }
 
-  long nextStep(PartitionMemory memory, QueueSettings settings) {
+  public long nextStep(PartitionMemory memory, QueueSettings settings) {
     long next = Long.MAX_VALUE;
     for (Subscription subscription : settings.keeping().subscriptions()) {
       if (memory.damage.holds(subscription)) {
@@ -221,7 +221,7 @@ final class Subscriptions {
 
   /// Creates and deletes cursors as the queue's definition says, and copies the next pages. May
   /// block.
-  void step(TurnContext turn, ChainReader reader, TransferTargets targets) {
+  public void step(TurnContext turn, TransferTargets targets) {
     List<Subscription> subscriptions = turn.settings().keeping().subscriptions();
     if (subscriptions.isEmpty() && cursors.isEmpty()) {
       return;
@@ -229,6 +229,7 @@ final class Subscriptions {
     if (!turn.memory().damage.hasRebuiltSummary()) {
       removeOthers(subscriptions, turn.changes());
     }
+    ChainReader reader = turn.chain().reader();
     Set<Long> duePages = duePages(turn);
     KeptPages pages = new KeptPages(turn, reader);
     for (Subscription subscription : subscriptions) {

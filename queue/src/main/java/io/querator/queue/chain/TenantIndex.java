@@ -121,7 +121,7 @@ public final class TenantIndex {
   }
 
   /// The repair waits while a kept row is damaged, because it could not read that row's tenant.
-  long nextStep() {
+  public long nextStep() {
     boolean isDue =
         from > FIRST_NUMBER
             && (hasKeys || isRequested)
@@ -129,12 +129,9 @@ public final class TenantIndex {
     return isDue ? notBefore : Long.MAX_VALUE;
   }
 
-  /// Repairs one page if that is due, and blocks in that case. This must precede everything that
-  /// deletes kept rows in this turn.
-  void step(PartitionStore store, TurnContext turn) {
-    if (turn.now() < nextStep()) {
-      return;
-    }
+  /// Repairs one page, and blocks. This must precede everything that deletes kept rows in this
+  /// turn.
+  public void step(PartitionStore store, TurnContext turn) {
     if (checkedKey != null) {
       removeOrphans(turn.rows().keysAfter(checkedKey, PAGE_KEYS), store, turn.changes());
     } else {

@@ -108,15 +108,13 @@ public final class FlowControl {
     subqueues.reindex(backlog);
   }
 
-  /// Returns when a turn is needed even if no command arrives, or [Long#MAX_VALUE].
-  public long nextStep() {
+  /// Returns when a turn may find further items that can be leased, or [Long#MAX_VALUE].
+  public long nextLeasable() {
     if (needsTurn || reader.wants()) {
       return Long.MIN_VALUE;
     }
     long token = Math.min(throttle.nextToken(), tenants.nextToken());
-    long keys = Math.min(groupKeys.nextStep(), uniqueKeys.nextStep());
-    long maintenance = Math.min(expiry.nextStep(), Math.min(keys, pins.sweep.nextStep()));
-    return Math.min(Math.min(token, maintenance), groups.nextEnd());
+    return Math.min(token, groups.nextEnd());
   }
 
   /// Returns the number of cached items that can be leased now, within the queue's limits.

@@ -26,15 +26,12 @@ public final class SubqueueExpiry {
     sweep.watch(expireAt);
   }
 
-  long nextStep() {
+  public long nextStep() {
     return sweep.nextStep();
   }
 
-  /// Scans one page if that is due. Must be called before the turn writes any row.
+  /// Scans one page. Must be called before the turn writes any row.
   public void step(TurnContext turn) {
-    if (turn.now() < sweep.nextStep()) {
-      return;
-    }
     if (sweep.begin()) {
       rest = new PositionRange(turn.memory().marks().subqueues(), turn.memory().nextNotReady());
       after = turn.memory().chains.hasKeptItems() ? Due.FIRST_SUBQUEUE : null;

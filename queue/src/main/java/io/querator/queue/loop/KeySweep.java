@@ -35,14 +35,11 @@ public final class KeySweep {
     return nextStep() != Long.MAX_VALUE;
   }
 
-  /// Reads one page if that is due. Blocks in that case.
+  /// Reads one page. Blocks.
   ///
   /// @param prune deletes keys of the page, and returns how many. By chance, the page can also have
   ///   keys of other kinds
   public void step(TurnContext turn, ToIntFunction<List<KeyEntry>> prune) {
-    if (turn.now() < sweep.nextStep()) {
-      return;
-    }
     if (sweep.begin()) {
       after = kind.start();
     }

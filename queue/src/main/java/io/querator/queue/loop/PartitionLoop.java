@@ -14,6 +14,7 @@ import io.querator.queue.damage.Damage;
 import io.querator.queue.damage.DamageFilter;
 import io.querator.queue.memory.ItemCounts;
 import io.querator.queue.memory.PartitionMemory;
+import io.querator.queue.turn.Chores;
 import io.querator.queue.turn.LeaseAssigner;
 import io.querator.queue.turn.Turn;
 import io.querator.queue.turn.TurnBudget;
@@ -226,28 +227,11 @@ public final class PartitionLoop {
     if (memory == null) {
       return state.reopenAt();
     }
-    boolean removesDead = !memory.lanes.dead.isEmpty() && state.settings.deadQueue().isEmpty();
-    if (current.hasUndelivered()
-        || removesDead
-        || current.hasDamageChanged()
-        || memory.leaseMemory.isGranted()
-        || !memory.outdatedLeases.isEmpty()
-        || current.needsReload()) {
+    if (current.hasDamageChanged() || current.needsReload()) {
       return Long.MIN_VALUE;
     }
-    long next = Math.min(memory.backlogs.expiresNotBefore(), memory.delayed.firstDue());
-    next = Math.min(next, memory.leases.nextStep());
-    next = Math.min(next, memory.deliveriesResumeAt());
-    next = Math.min(next, memory.endedLeases.due());
-    next = Math.min(next, memory.checkpoints.nextStep());
-    next = Math.min(next, memory.cancels.nextStep());
-    next = Math.min(next, memory.keyFilters.nextStep());
-    next = Math.min(next, memory.chains.nextStep(state.settings));
-    if (memory.hasFlow()) {
-      next = Math.min(next, memory.flow().nextStep());
-      next = Math.min(next, memory.cron.nextStep());
-    }
-    return Math.min(next, maintenance.nextBegin(memory, state.settings));
+    return Math.min(
+        Chores.nextDue(memory, state.settings), maintenance.nextBegin(memory, state.settings));
   }
 
   /// Runs one turn. If the partition is not serving, rejects the commands instead, and reopens a

@@ -59,12 +59,10 @@ public final class SuspendedItems {
     return readUpTo == null && unreadInGroups.isEmpty() ? Long.MAX_VALUE : notBefore;
   }
 
-  /// Reads the next page if that is due. Must be called before the turn's changes are counted.
+  /// Reads the next page. Must be called before the turn's changes are counted.
   public void step(PartitionStore store, long now) {
-    if (nextStep() <= now) {
-      readPage(store);
-      notBefore = now + PAUSE_MICROS;
-    }
+    readPage(store);
+    notBefore = now + PAUSE_MICROS;
   }
 
   private void readPage(PartitionStore store) {

@@ -34,6 +34,12 @@ public final class Timeouts {
     this.rowsMax = rowsMax;
   }
 
+  /// Returns when [#run] has work, or [Long#MAX_VALUE].
+  static long nextStep(PartitionMemory memory) {
+    long items = Math.min(memory.backlogs.expiresNotBefore(), memory.delayed.firstDue());
+    return Math.min(items, memory.leases.nextStep());
+  }
+
   /// Leaves the leases that have run out after `time` to a later turn.
   public void spareLeasesAfter(long time) {
     sparedAfter = time;

@@ -27,6 +27,7 @@ import io.querator.queue.memory.Lease;
 import io.querator.queue.memory.PartitionMemory;
 import io.querator.queue.transfer.IncomingTransfers;
 import io.querator.queue.transfer.OutgoingTransfers;
+import io.querator.queue.transfer.TransferTargets;
 import io.querator.queue.transfer.legacy.LegacyArrivals;
 import io.querator.storage.PartitionStore;
 import io.querator.storage.item.ItemExtra;
@@ -67,6 +68,9 @@ public final class Turn {
   private final List<Runnable> replies = new ArrayList<>();
   private final List<Submission<?>> unfinished = new ArrayList<>();
 
+  /// See [Timeouts#run].
+  private Map<Long, Long> wakingSubqueues = Map.of();
+
   /// @param prefetch the keys and rows that were read for the turn's commands
   /// @param now microseconds since 1970
   /// @param rowsMax the most rows that timeouts may change in this turn
@@ -92,6 +96,18 @@ public final class Turn {
 
   public PartitionMemory memory() {
     return turnContext.memory();
+  }
+
+  TurnContext context() {
+    return turnContext;
+  }
+
+  PartitionStore store() {
+    return store;
+  }
+
+  TransferTargets targets() {
+    return context.transfers();
   }
 
   QueueSettings settings() {
@@ -196,28 +212,21 @@ public final class Turn {
     return subqueues;
   }
 
-  /// Runs everything that is due: expiry scans, timeouts and cron schedules.
-  ///
-  /// @param subqueues see [Timeouts#run]
-  void advanceTime(Map<Long, Long> subqueues) {
-    if (memory().hasFlow()) {
-      memory().flow().expiry.step(turnContext);
-      memory().flow().groupKeys.step(turnContext);
-      memory().flow().uniqueKeys.step(turnContext);
-      memory().flow().pins.step(turnContext);
-    }
-    if (memory().checkpoints.nextStep() <= turnContext.now()) {
-      turnContext.checkpoints().sweep();
-    }
-    turnContext.chain().advanceTime(context.transfers());
-    cancelUndelivered();
-    time.run(subqueues);
+  /// Runs the [Chores]. Must be called before the commands. May block.
+  void runChores() {
+    wakingSubqueues = subqueuesOf(time::waking);
+    Chores.run(this);
+  }
+
+  void runTimeouts() {
+    time.run(wakingSubqueues);
     leased.releaseFollowers();
-    turnContext.cancels().parts().sweep();
+  }
+
+  void runSchedules() {
     if (memory().cron.nextStep() <= turnContext.now()) {
       cron().runDue();
     }
-    rewriteOutdatedLeases();
   }
 
   /// See [CheckpointTurn#prepare].
@@ -312,12 +321,12 @@ public final class Turn {
           case AddCommand.Produce produce -> incoming.produce(produce);
           case AddCommand.Import imported -> incoming.imported(imported);
           case TransferCommand.Accept accept ->
-              new IncomingTransfers(turnContext, incoming, context.transfers()).accept(accept);
+              new IncomingTransfers(turnContext, incoming, targets()).accept(accept);
           case TransferCommand.AcceptOutbox accept ->
-              new IncomingTransfers(turnContext, incoming, context.transfers()).accept(accept);
+              new IncomingTransfers(turnContext, incoming, targets()).accept(accept);
           case TransferCommand.IsSettled(var target) -> transfers().isSettled(target);
           case TransferCommand.LegacyTakeDead dead ->
-              new LegacyArrivals(turnContext, incoming, context.transfers()).take(dead);
+              new LegacyArrivals(turnContext, incoming, targets()).take(dead);
           case AddCommand.AtAffinityKey<?> atAffinityKey ->
               new AffinityGuard(turnContext, incoming).take(atAffinityKey, this::value);
           case AddCommand.FindAffinityKeys question ->

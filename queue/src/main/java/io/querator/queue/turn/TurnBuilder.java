@@ -17,7 +17,7 @@ import io.querator.storage.item.StoredItem;
 import java.util.List;
 import java.util.function.LongSupplier;
 
-/// Runs the phases of a [Turn] in their fixed order: the results of background tasks, timeouts,
+/// Runs the phases of a [Turn] in their fixed order: the results of background tasks, [Chores],
 /// commands, and finally the assignment of items to lease requests. Owned by the partition loop.
 public final class TurnBuilder {
   /// The most released rows that are read by position.
@@ -47,7 +47,7 @@ public final class TurnBuilder {
   }
 
   /// @param now when the turn began
-  /// @param continues whether the commands were left over by the previous turn. Timeouts do not run
+  /// @param continues whether the commands were left over by the previous turn. Chores do not run
   ///   then, so that no lease expires between the parts of a command
   public void fill(
       Turn turn,
@@ -64,7 +64,7 @@ public final class TurnBuilder {
     boolean mayNotWait = beginWaiting(commands, turn.memory());
     readMore(turn, outdated || mayNotWait);
     if (!continues) {
-      turn.advanceTime(turn.subqueuesOf(turn.time()::waking));
+      turn.runChores();
     }
     turn.prepareCheckpoints(commands);
     for (Submission<?> command : commands) {

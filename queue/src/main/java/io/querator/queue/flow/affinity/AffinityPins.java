@@ -131,11 +131,8 @@ public final class AffinityPins {
     return row;
   }
 
-  /// Prunes one page of pins if that is due.
+  /// Prunes one page of pins.
   public void step(TurnContext turn) {
-    if (turn.now() < sweep.nextStep()) {
-      return;
-    }
     KeyFilters filters = turn.memory().keyFilters;
     if (sweep.begin()) {
       filters.beginScan(KeyKind.AFFINITY_PIN);

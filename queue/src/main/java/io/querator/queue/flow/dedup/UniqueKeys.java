@@ -198,12 +198,9 @@ public final class UniqueKeys {
     return sweep.nextStep();
   }
 
-  /// Scans one page of keys if that is due, and deletes those that are no longer needed. Must be
-  /// called before the turn's commands.
+  /// Scans one page of keys, and deletes those that are no longer needed. Must be called before the
+  /// turn's commands.
   public void step(TurnContext turn) {
-    if (turn.now() < sweep.nextStep()) {
-      return;
-    }
     KeyFilters filters = turn.memory().keyFilters;
     if (sweep.begin()) {
       filters.beginScan(kind);
