@@ -96,113 +96,43 @@ public record QueueDefinition(
   }
 
   public QueueDefinition withPause(Pause changed) {
-    return new QueueDefinition(
-        deadQueue,
-        reference,
-        leaseTimeout,
-        expireTimeout,
-        maxAttempts,
-        partitions,
-        retries,
-        changed,
-        redrive,
-        flow,
-        pauses,
-        options,
-        keeping,
-        push);
+    Builder copy = new Builder(this);
+    copy.pause = changed;
+    return copy.build();
   }
 
   public QueueDefinition withPauses(PauseHistory changed) {
-    return new QueueDefinition(
-        deadQueue,
-        reference,
-        leaseTimeout,
-        expireTimeout,
-        maxAttempts,
-        partitions,
-        retries,
-        pause,
-        redrive,
-        flow,
-        changed,
-        options,
-        keeping,
-        push);
+    Builder copy = new Builder(this);
+    copy.pauses = changed;
+    return copy.build();
   }
 
   public QueueDefinition withOptions(QueueOptions changed) {
-    return new QueueDefinition(
-        deadQueue,
-        reference,
-        leaseTimeout,
-        expireTimeout,
-        maxAttempts,
-        partitions,
-        retries,
-        pause,
-        redrive,
-        flow,
-        pauses,
-        changed,
-        keeping,
-        push);
+    Builder copy = new Builder(this);
+    copy.options = changed;
+    return copy.build();
   }
 
   public QueueDefinition withKeeping(KeepRule changed) {
-    return new QueueDefinition(
-        deadQueue,
-        reference,
-        leaseTimeout,
-        expireTimeout,
-        maxAttempts,
-        partitions,
-        retries,
-        pause,
-        redrive,
-        flow,
-        pauses,
-        options,
-        changed,
-        push);
+    Builder copy = new Builder(this);
+    copy.keeping = changed;
+    return copy.build();
   }
 
   public QueueDefinition withRedrive(@Nullable Redrive changed) {
-    return new QueueDefinition(
-        deadQueue,
-        reference,
-        leaseTimeout,
-        expireTimeout,
-        maxAttempts,
-        partitions,
-        retries,
-        pause,
-        changed,
-        flow,
-        pauses,
-        options,
-        keeping,
-        push);
+    Builder copy = new Builder(this);
+    copy.redrive = changed;
+    return copy.build();
   }
 
   /// Push delivery comes with defaults for retries and flow control, so all three change together.
   public QueueDefinition withPush(
       @Nullable PushTarget changed, RetryRule newRetries, Flow newFlow) {
-    return new QueueDefinition(
-        deadQueue,
-        reference,
-        leaseTimeout,
-        expireTimeout,
-        maxAttempts,
-        partitions,
-        newRetries,
-        pause,
-        redrive,
-        newFlow,
-        pauses,
-        options,
-        keeping,
-        changed);
+    Builder copy = new Builder(this);
+    copy.retries = newRetries;
+    copy.flow = newFlow;
+    copy.push = changed;
+    return copy.build();
   }
 
   /// The backoff for an item that a consumer retries without giving a time. The n-th retry waits up
@@ -272,6 +202,59 @@ public record QueueDefinition(
     /// Returns the configured patience, or the default.
     public long patienceMicros() {
       return Micros.of(patience.isZero() ? PATIENCE_DEFAULT : patience);
+    }
+  }
+
+  /// A mutable copy, so that a method names only the components that it changes.
+  private static final class Builder {
+    String deadQueue;
+    String reference;
+    Duration leaseTimeout;
+    Duration expireTimeout;
+    int maxAttempts;
+    int partitions;
+    RetryRule retries;
+    Pause pause;
+    @Nullable Redrive redrive;
+    Flow flow;
+    PauseHistory pauses;
+    QueueOptions options;
+    KeepRule keeping;
+    @Nullable PushTarget push;
+
+    Builder(QueueDefinition from) {
+      deadQueue = from.deadQueue;
+      reference = from.reference;
+      leaseTimeout = from.leaseTimeout;
+      expireTimeout = from.expireTimeout;
+      maxAttempts = from.maxAttempts;
+      partitions = from.partitions;
+      retries = from.retries;
+      pause = from.pause;
+      redrive = from.redrive;
+      flow = from.flow;
+      pauses = from.pauses;
+      options = from.options;
+      keeping = from.keeping;
+      push = from.push;
+    }
+
+    QueueDefinition build() {
+      return new QueueDefinition(
+          deadQueue,
+          reference,
+          leaseTimeout,
+          expireTimeout,
+          maxAttempts,
+          partitions,
+          retries,
+          pause,
+          redrive,
+          flow,
+          pauses,
+          options,
+          keeping,
+          push);
     }
   }
 }

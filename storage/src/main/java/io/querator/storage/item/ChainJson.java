@@ -28,54 +28,27 @@ final class ChainJson {
   private ChainJson() {}
 
   static ItemChain read(JsonParser json) throws IOException {
-    Parent parent = null;
-    Part part = null;
-    Split split = null;
-    List<Failure> failures = List.of();
-    Ending ending = null;
-    Send send = null;
-    List<Event> events = List.of();
-    Wait lastWait = null;
-    boolean hadCheckpoints = false;
-    List<String> earlierQueues = List.of();
-    ItemChain.Handler handler = null;
-    ItemChain.FailedJob failedJob = null;
-    int undoneRuns = 0;
-    int run = 0;
+    ItemChain.Builder chain = new ItemChain.Builder();
     for (String name = first(json); name != null; name = next(json)) {
       switch (name) {
-        case "parent" -> parent = readParent(json);
-        case "part" -> part = readPart(json);
-        case "split" -> split = json.readValueAs(Split.class);
-        case "failures" -> failures = List.of(json.readValueAs(Failure[].class));
-        case "ending" -> ending = readEnding(json);
-        case "send" -> send = readSend(json);
-        case "events" -> events = List.of(json.readValueAs(Event[].class));
-        case "last_wait" -> lastWait = json.readValueAs(Wait.class);
-        case "had_checkpoints" -> hadCheckpoints = json.getBooleanValue();
-        case "earlier_queues" -> earlierQueues = List.of(json.readValueAs(String[].class));
-        case "handler" -> handler = json.readValueAs(ItemChain.Handler.class);
-        case "failed_job" -> failedJob = json.readValueAs(ItemChain.FailedJob.class);
-        case "run" -> run = json.getIntValue();
-        case "undone_runs" -> undoneRuns = json.getIntValue();
+        case "parent" -> chain.parent = readParent(json);
+        case "part" -> chain.part = readPart(json);
+        case "split" -> chain.split = json.readValueAs(Split.class);
+        case "failures" -> chain.failures = List.of(json.readValueAs(Failure[].class));
+        case "ending" -> chain.ending = readEnding(json);
+        case "send" -> chain.send = readSend(json);
+        case "events" -> chain.events = List.of(json.readValueAs(Event[].class));
+        case "last_wait" -> chain.lastWait = json.readValueAs(Wait.class);
+        case "had_checkpoints" -> chain.hadCheckpoints = json.getBooleanValue();
+        case "earlier_queues" -> chain.earlierQueues = List.of(json.readValueAs(String[].class));
+        case "handler" -> chain.handler = json.readValueAs(ItemChain.Handler.class);
+        case "failed_job" -> chain.failedJob = json.readValueAs(ItemChain.FailedJob.class);
+        case "run" -> chain.run = json.getIntValue();
+        case "undone_runs" -> chain.undoneRuns = json.getIntValue();
         default -> {}
       }
     }
-    return new ItemChain(
-        parent,
-        part,
-        split,
-        failures,
-        ending,
-        send,
-        events,
-        lastWait,
-        hadCheckpoints,
-        earlierQueues,
-        handler,
-        failedJob,
-        undoneRuns,
-        run);
+    return chain.build();
   }
 
   static void write(JsonGenerator json, ItemChain chain) throws IOException {

@@ -42,10 +42,7 @@ public record ItemChain(
     @Nullable FailedJob failedJob,
     int undoneRuns,
     int run) {
-  public static final ItemChain NONE =
-      new ItemChain(
-          null, null, null, List.of(), null, null, List.of(), null, false, List.of(), null, null, 0,
-          0);
+  public static final ItemChain NONE = new Builder().build();
 
   private static final int FAILURES_MAX = 10;
   private static final int EVENTS_MAX = 20;
@@ -233,44 +230,44 @@ public record ItemChain(
 
   /// Returns the chain of a row that is sent to another partition.
   public static ItemChain sent(@Nullable Parent parent, @Nullable Part part, Send send) {
-    return new ItemChain(
-        parent, part, null, List.of(), null, send, List.of(), null, false, List.of(), null, null, 0,
-        0);
+    Builder chain = new Builder();
+    chain.parent = parent;
+    chain.part = part;
+    chain.send = send;
+    return chain.build();
   }
 
   /// Returns the chain of a new job for a failure handler.
   public static ItemChain handling(Parent parent, FailedJob failed) {
-    return new ItemChain(
-        parent, null, null, List.of(), null, null, List.of(), null, false, List.of(), null, failed,
-        0, 0);
+    Builder chain = new Builder();
+    chain.parent = parent;
+    chain.failedJob = failed;
+    return chain.build();
   }
 
   /// Returns the chain of a sent item in its target queue.
   public ItemChain arrived() {
-    return new ItemChain(
-        parent, part, null, List.of(), null, null, List.of(), null, false, List.of(), null, null, 0,
-        0);
+    Builder chain = new Builder();
+    chain.parent = parent;
+    chain.part = part;
+    return chain.build();
   }
 
   /// Returns the chain of a redriven item that starts again at step 0. Only a required part is
   /// still a part.
   public ItemChain revived() {
     Part required = part != null && part.required() ? part : null;
-    return new ItemChain(
-        parent,
-        required,
-        null,
-        failures,
-        null,
-        null,
-        events,
-        null,
-        false,
-        partQueues(),
-        null,
-        failedJob,
-        isUndone() ? undoneRuns + 1 : undoneRuns,
-        run);
+    Builder copy = new Builder(this);
+    copy.part = required;
+    copy.split = null;
+    copy.ending = null;
+    copy.send = null;
+    copy.lastWait = null;
+    copy.hadCheckpoints = false;
+    copy.earlierQueues = partQueues();
+    copy.handler = null;
+    copy.undoneRuns = isUndone() ? undoneRuns + 1 : undoneRuns;
+    return copy.build();
   }
 
   /// Returns the chain of a redriven item that continues at the step at which it died.
@@ -294,132 +291,48 @@ public record ItemChain(
   }
 
   public ItemChain with(Handler given) {
-    return new ItemChain(
-        parent,
-        part,
-        split,
-        failures,
-        ending,
-        send,
-        events,
-        lastWait,
-        hadCheckpoints,
-        earlierQueues,
-        given,
-        failedJob,
-        undoneRuns,
-        run);
+    Builder copy = new Builder(this);
+    copy.handler = given;
+    return copy.build();
   }
 
   public ItemChain with(Split given) {
-    return new ItemChain(
-        parent,
-        part,
-        given,
-        failures,
-        ending,
-        send,
-        events,
-        lastWait,
-        hadCheckpoints,
-        earlierQueues,
-        handler,
-        failedJob,
-        undoneRuns,
-        run);
+    Builder copy = new Builder(this);
+    copy.split = given;
+    return copy.build();
   }
 
   public ItemChain with(Ending given) {
-    return new ItemChain(
-        parent,
-        part,
-        split,
-        failures,
-        given,
-        send,
-        events,
-        lastWait,
-        hadCheckpoints,
-        earlierQueues,
-        handler,
-        failedJob,
-        undoneRuns,
-        run);
+    Builder copy = new Builder(this);
+    copy.ending = given;
+    return copy.build();
   }
 
   public ItemChain with(Wait given) {
-    return new ItemChain(
-        parent,
-        part,
-        split,
-        failures,
-        ending,
-        send,
-        events,
-        given,
-        hadCheckpoints,
-        earlierQueues,
-        handler,
-        failedJob,
-        undoneRuns,
-        run);
+    Builder copy = new Builder(this);
+    copy.lastWait = given;
+    return copy.build();
   }
 
   /// Returns a copy in which [#hadCheckpoints] is true.
   public ItemChain withCheckpoints() {
-    return new ItemChain(
-        parent,
-        part,
-        split,
-        failures,
-        ending,
-        send,
-        events,
-        lastWait,
-        true,
-        earlierQueues,
-        handler,
-        failedJob,
-        undoneRuns,
-        run);
+    Builder copy = new Builder(this);
+    copy.hadCheckpoints = true;
+    return copy.build();
   }
 
   public ItemChain plus(Failure failure) {
     List<Failure> last = append(failures, failure, FAILURES_MAX);
-    return new ItemChain(
-        parent,
-        part,
-        split,
-        last,
-        ending,
-        send,
-        events,
-        lastWait,
-        hadCheckpoints,
-        earlierQueues,
-        handler,
-        failedJob,
-        undoneRuns,
-        run);
+    Builder copy = new Builder(this);
+    copy.failures = last;
+    return copy.build();
   }
 
   public ItemChain plus(Event event) {
     List<Event> last = append(events, event, EVENTS_MAX);
-    return new ItemChain(
-        parent,
-        part,
-        split,
-        failures,
-        ending,
-        send,
-        last,
-        lastWait,
-        hadCheckpoints,
-        earlierQueues,
-        handler,
-        failedJob,
-        undoneRuns,
-        run);
+    Builder copy = new Builder(this);
+    copy.events = last;
+    return copy.build();
   }
 
   private static <T> List<T> append(List<T> list, T last, int max) {
@@ -441,40 +354,16 @@ public record ItemChain(
 
   /// Returns a copy that keeps its [#partQueues] even if its next split does not list them.
   public ItemChain rememberingPartQueues() {
-    return new ItemChain(
-        parent,
-        part,
-        split,
-        failures,
-        ending,
-        send,
-        events,
-        lastWait,
-        hadCheckpoints,
-        partQueues(),
-        handler,
-        failedJob,
-        undoneRuns,
-        run);
+    Builder copy = new Builder(this);
+    copy.earlierQueues = partQueues();
+    return copy.build();
   }
 
   /// Returns a copy whose future parts are not affected by a cancellation of its earlier parts.
   public ItemChain inNextRun() {
-    return new ItemChain(
-        parent,
-        part,
-        split,
-        failures,
-        ending,
-        send,
-        events,
-        lastWait,
-        hadCheckpoints,
-        earlierQueues,
-        handler,
-        failedJob,
-        undoneRuns,
-        partQueues().isEmpty() ? run : run + 1);
+    Builder copy = new Builder(this);
+    copy.run = partQueues().isEmpty() ? run : run + 1;
+    return copy.build();
   }
 
   /// Returns how often the item has split.
@@ -521,5 +410,60 @@ public record ItemChain(
 
   private static boolean contains(byte @Nullable [] extra, String text) {
     return extra != null && new String(extra, StandardCharsets.ISO_8859_1).contains(text);
+  }
+
+  /// A mutable copy, so that a method names only the components that it changes.
+  static final class Builder {
+    @Nullable Parent parent;
+    @Nullable Part part;
+    @Nullable Split split;
+    List<Failure> failures = List.of();
+    @Nullable Ending ending;
+    @Nullable Send send;
+    List<Event> events = List.of();
+    @Nullable Wait lastWait;
+    boolean hadCheckpoints;
+    List<String> earlierQueues = List.of();
+    @Nullable Handler handler;
+    @Nullable FailedJob failedJob;
+    int undoneRuns;
+    int run;
+
+    Builder() {}
+
+    Builder(ItemChain from) {
+      parent = from.parent;
+      part = from.part;
+      split = from.split;
+      failures = from.failures;
+      ending = from.ending;
+      send = from.send;
+      events = from.events;
+      lastWait = from.lastWait;
+      hadCheckpoints = from.hadCheckpoints;
+      earlierQueues = from.earlierQueues;
+      handler = from.handler;
+      failedJob = from.failedJob;
+      undoneRuns = from.undoneRuns;
+      run = from.run;
+    }
+
+    ItemChain build() {
+      return new ItemChain(
+          parent,
+          part,
+          split,
+          failures,
+          ending,
+          send,
+          events,
+          lastWait,
+          hadCheckpoints,
+          earlierQueues,
+          handler,
+          failedJob,
+          undoneRuns,
+          run);
+    }
   }
 }

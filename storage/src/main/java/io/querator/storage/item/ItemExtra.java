@@ -150,183 +150,77 @@ public record ItemExtra(
   }
 
   public ItemExtra withHeaders(Map<String, String> given) {
-    return new ItemExtra(
-        given,
-        origin,
-        error,
-        death,
-        redrivenTo,
-        releases,
-        flow,
-        isolatedAttempt,
-        attributes,
-        firstTimes,
-        chain,
-        alias);
+    Builder copy = new Builder(this);
+    copy.headers = given;
+    return copy.build();
   }
 
   public ItemExtra with(ItemFlow given) {
-    return new ItemExtra(
-        headers,
-        origin,
-        error,
-        death,
-        redrivenTo,
-        releases,
-        given,
-        isolatedAttempt,
-        attributes,
-        firstTimes,
-        chain,
-        alias);
+    Builder copy = new Builder(this);
+    copy.flow = given;
+    return copy.build();
   }
 
   public ItemExtra with(ItemAttributes given) {
-    return new ItemExtra(
-        headers,
-        origin,
-        error,
-        death,
-        redrivenTo,
-        releases,
-        flow,
-        isolatedAttempt,
-        given,
-        firstTimes,
-        chain,
-        alias);
+    Builder copy = new Builder(this);
+    copy.attributes = given;
+    return copy.build();
   }
 
   public ItemExtra with(FirstTimes given) {
-    return new ItemExtra(
-        headers,
-        origin,
-        error,
-        death,
-        redrivenTo,
-        releases,
-        flow,
-        isolatedAttempt,
-        attributes,
-        given,
-        chain,
-        alias);
+    Builder copy = new Builder(this);
+    copy.firstTimes = given;
+    return copy.build();
   }
 
   public ItemExtra with(ItemChain given) {
-    return new ItemExtra(
-        headers,
-        origin,
-        error,
-        death,
-        redrivenTo,
-        releases,
-        flow,
-        isolatedAttempt,
-        attributes,
-        firstTimes,
-        given,
-        alias);
+    Builder copy = new Builder(this);
+    copy.chain = given;
+    return copy.build();
   }
 
   public ItemExtra with(ItemAlias given) {
-    return new ItemExtra(
-        headers,
-        origin,
-        error,
-        death,
-        redrivenTo,
-        releases,
-        flow,
-        isolatedAttempt,
-        attributes,
-        firstTimes,
-        chain,
-        given);
+    Builder copy = new Builder(this);
+    copy.alias = given;
+    return copy.build();
   }
 
   public ItemExtra withError(String given) {
-    return new ItemExtra(
-        headers,
-        origin,
-        given,
-        death,
-        redrivenTo,
-        releases,
-        flow,
-        isolatedAttempt,
-        attributes,
-        firstTimes,
-        chain,
-        alias);
+    Builder copy = new Builder(this);
+    copy.error = given;
+    return copy.build();
   }
 
   /// Returns a copy with another [#isolatedAttempt].
   public ItemExtra isolating(int attempt) {
-    return new ItemExtra(
-        headers,
-        origin,
-        error,
-        death,
-        redrivenTo,
-        releases,
-        flow,
-        attempt,
-        attributes,
-        firstTimes,
-        chain,
-        alias);
+    Builder copy = new Builder(this);
+    copy.isolatedAttempt = attempt;
+    return copy.build();
   }
 
   /// Returns a copy for an item that is being redriven to `queue`.
   public ItemExtra redriven(String queue) {
-    return new ItemExtra(
-        headers,
-        origin,
-        error,
-        death,
-        queue,
-        releases,
-        flow,
-        isolatedAttempt,
-        attributes,
-        firstTimes,
-        chain,
-        alias);
+    Builder copy = new Builder(this);
+    copy.redrivenTo = queue;
+    return copy.build();
   }
 
   /// Returns the metadata that a redriven item has in its target queue.
   public ItemExtra revived() {
-    return new ItemExtra(
-        headers,
-        origin,
-        error,
-        Death.NONE,
-        "",
-        releases,
-        flow,
-        0,
-        attributes,
-        FirstTimes.NONE,
-        chain.revived(),
-        alias);
+    Builder copy = new Builder(this);
+    copy.death = Death.NONE;
+    copy.redrivenTo = "";
+    copy.isolatedAttempt = 0;
+    copy.firstTimes = FirstTimes.NONE;
+    copy.chain = chain.revived();
+    return copy.build();
   }
 
   /// Returns a copy with `more` added to the release count.
   public ItemExtra released(int more) {
-    return new ItemExtra(
-        headers,
-        origin,
-        error,
-        death,
-        redrivenTo,
-        releases + more,
-        flow,
-        isolatedAttempt,
-        attributes,
-        firstTimes,
-        chain,
-        alias);
+    Builder copy = new Builder(this);
+    copy.releases = releases + more;
+    return copy.build();
   }
 
   /// @return null if all fields have their defaults
@@ -370,6 +264,53 @@ public record ItemExtra(
       return JSON.writeValueAsBytes(json);
     } catch (IOException e) {
       throw new UncheckedIOException("writing what is kept with an item", e);
+    }
+  }
+
+  /// A mutable copy, so that a method names only the components that it changes.
+  private static final class Builder {
+    Map<String, String> headers;
+    String origin;
+    String error;
+    Death death;
+    String redrivenTo;
+    int releases;
+    ItemFlow flow;
+    int isolatedAttempt;
+    ItemAttributes attributes;
+    FirstTimes firstTimes;
+    ItemChain chain;
+    ItemAlias alias;
+
+    Builder(ItemExtra from) {
+      headers = from.headers;
+      origin = from.origin;
+      error = from.error;
+      death = from.death;
+      redrivenTo = from.redrivenTo;
+      releases = from.releases;
+      flow = from.flow;
+      isolatedAttempt = from.isolatedAttempt;
+      attributes = from.attributes;
+      firstTimes = from.firstTimes;
+      chain = from.chain;
+      alias = from.alias;
+    }
+
+    ItemExtra build() {
+      return new ItemExtra(
+          headers,
+          origin,
+          error,
+          death,
+          redrivenTo,
+          releases,
+          flow,
+          isolatedAttempt,
+          attributes,
+          firstTimes,
+          chain,
+          alias);
     }
   }
 }
