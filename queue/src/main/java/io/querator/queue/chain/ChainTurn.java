@@ -11,6 +11,7 @@ import io.querator.queue.turn.IncomingItems;
 import io.querator.queue.turn.TurnContext;
 import io.querator.storage.PartitionStore;
 import io.querator.storage.StorageException;
+import io.querator.storage.item.ChainRows;
 import io.querator.storage.item.ItemAttributes;
 import io.querator.storage.item.ItemChain;
 import io.querator.storage.item.ItemExtra;
@@ -35,13 +36,39 @@ import org.jspecify.annotations.Nullable;
 /// Adds kept items, follow-ups and joins to a turn. Owned by the partition loop; lives for one
 /// turn.
 ///
-/// The loop does not cache the first ids of items, or whether they are parts. So [TurnContext] only
-/// reports which items leave their positions, and [#finish] reads the `extra` of all of them in one
-/// query and writes the consequences. For example, when a part is completed in a queue with `keep`,
-/// its row moves among the kept rows, and a report for its parent is inserted in the same commit.
+/// ## Record first, write later
+///
+/// What follows from the end of an item depends on its `extra`, which has its first id and says
+/// whether it is a part. The loop does not cache that, and a query for each item would be too slow.
+/// So while the commands run, [TurnContext] only reports which items leave their positions, and
+/// each gets a [Departure]. [#finish] then reads the `extra` of all of them together, and
+/// [DepartureEffects] writes the consequences into the same commit.
+///
+/// For example, a worker completes a part in a queue with `keep`:
+///
+/// 1. `TurnContext.complete` calls [#ended], and moves the row among the kept rows. A kept row is
+///    found by its due time, which encodes the job's first id. That id is not known yet, so the
+///    move gets the placeholder [#KEPT_PLACEHOLDER].
+/// 2. [#finish] reads the `extra`, and so learns the first id and the parent.
+/// 3. `DepartureEffects.keep` amends the move with the real due time and the result, and a report
+///    for the parent is inserted as an outgoing row.
+/// 4. The turn commits the kept row and the report together, so a crash cannot separate them.
+/// 5. A transfer later carries the report to the parent's partition. There [PartArrivals] counts
+///    it, and wakes the parent if it was the last.
+///
+/// ## Invariants
+///
+/// - An item has one departure in a turn, under the position at which its row is stored. A second
+///   change of the item updates that departure.
+/// - Every departure is written before the commit ([#isSettled]). Otherwise the placeholder would
+///   be stored, and the job could not be found by its id.
+/// - The totals in [ChainMemory] are stored in the same commit as the rows that they count.
 ///
 /// In a partition that has never used these features, nothing is recorded or read.
 public final class ChainTurn {
+  /// The due time of a row that moves among the kept rows, until [#finish] knows the real one.
+  public static final long KEPT_PLACEHOLDER = ChainRows.kept(0);
+
   private static final int EXTRAS_MAX = 1_000;
   private static final int KEPT_EXTRAS_MAX = 250;
 
@@ -60,6 +87,7 @@ public final class ChainTurn {
   private final List<PartReport> reports = new ArrayList<>();
   private final List<ItemHead> deletedKept = new ArrayList<>();
   private @Nullable Joins joins;
+  private boolean finished;
 
   public ChainTurn(PartitionStore store, TurnContext turn) {
     this.store = store;
@@ -241,7 +269,7 @@ public final class ChainTurn {
     }
   }
 
-  /// Deletes a kept row, and with it the job's [JobRecordCleanup].
+  /// Deletes a kept row, and with it the job's other records; see [JobRecordCleanup].
   public void deleteKept(ItemHead head) {
     new ChainWriter(turn).removeKept(head);
     if (JobRecordCleanup.isNeeded(memory)) {
@@ -275,6 +303,8 @@ public final class ChainTurn {
   ///
   /// @param wake ends the delay of items whose parts have all ended, or whose signal has arrived
   public void finish(IncomingItems incoming, Consumer<List<ItemHead>> wake) {
+    assert !finished : "a second call would count the reports of parts again";
+    finished = true;
     if (!chains.isInUse()) {
       return;
     }
@@ -291,10 +321,21 @@ public final class ChainTurn {
   /// Writes the consequences for expired items that the assignment has dead-lettered since
   /// [#finish]. May block.
   public void finishAssignment(IncomingItems incoming) {
+    assert finished : "items were assigned before the commands' consequences were written";
     if (!departures.isEmpty()) {
       // The turn has finished with its subqueues, so a later turn must put new jobs there.
       writeDepartures(new HandlerJobs(turn, incoming, incoming.earliestScheduled()));
     }
+  }
+
+  /// Whether [#finish] has been called.
+  public boolean isFinished() {
+    return finished;
+  }
+
+  /// Whether the consequences of all departures are written, so that the turn may be committed.
+  public boolean isSettled() {
+    return finished && departures.isEmpty();
   }
 
   private void writeDepartures(HandlerJobs handlers) {
@@ -320,7 +361,7 @@ public final class ChainTurn {
       turn.holds().follow(holds);
     }
     if (JobRecordCleanup.isNeeded(memory)) {
-      releaseAttachments();
+      cleanUpJobRecords();
       aliases.writeArrivals();
     }
     departures.clear();
@@ -355,9 +396,9 @@ public final class ChainTurn {
     departures.keySet().forEach(memory.checkpoints::forget);
   }
 
-  private void releaseAttachments() {
-    JobRecordCleanup attachments = new JobRecordCleanup(turn);
-    attachments.release(ended(one -> one.isLastRow(turn.settings())).toList());
+  private void cleanUpJobRecords() {
+    JobRecordCleanup cleanup = new JobRecordCleanup(turn);
+    cleanup.release(ended(one -> one.isLastRow(turn.settings())).toList());
     new RetainedJobs(turn)
         .release(
             ended(one ->
@@ -372,7 +413,7 @@ public final class ChainTurn {
         ItemExtra extra = requireNonNull(extras.get(head.position()));
         rows.add(new JobRecordCleanup.LastRow(extra.origin(), head, extra));
       }
-      attachments.release(rows);
+      cleanup.release(rows);
       from = to;
     }
     deletedKept.clear();

@@ -276,7 +276,9 @@ final class DepartureEffects {
     }
   }
 
-  /// Finishes the move of a job among the kept rows, and returns its position there.
+  /// Finishes the move of a job among the kept rows, and returns its position there. This replaces
+  /// [ChainTurn#KEPT_PLACEHOLDER]. A job without a stored origin has never moved, so its first id
+  /// has the position that it leaves now.
   private long keep(Ended job, ItemChain chain) {
     Departure departure = job.departure();
     Move move = requireNonNull(departure.move);

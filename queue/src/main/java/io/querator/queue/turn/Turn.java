@@ -46,14 +46,41 @@ import org.jspecify.annotations.Nullable;
 
 /// One batch of the partition loop. A turn applies commands to the [PartitionMemory] at a single
 /// point in time, and collects the resulting writes in [TurnChanges]. Owned by the partition loop.
-/// [TurnBuilder] runs its phases in order.
 ///
+/// ## Memory runs ahead of the store
+///
+/// A commit takes far longer than a decision, so a turn decides many commands and commits once.
 /// Memory changes immediately, so each command sees the effects of the earlier ones. For example,
-/// an item can be produced and leased in the same turn. Responses are held back until [#release],
-/// after the commit. If the commit fails, the loop discards the memory.
+/// an item can be produced and leased in the same turn. This is safe because of two rules:
 ///
-/// Commands query the store through [TurnRows], and only in a partition with flow control or to
-/// follow an item that has moved.
+/// - Responses are held back until [#release], after the commit. Anything else that a client could
+///   observe must wait too; see [#onRelease].
+/// - Nothing is undone. If the commit fails, the loop discards the memory and loads it again, so
+///   whatever must survive has to be in [TurnChanges].
+///
+/// ## Reading during a turn
+///
+/// The store still shows the state before the turn. It returns rows that the turn has deleted, and
+/// lacks those that the turn has written. [TurnRows] corrects its answers for that, so prefer it.
+/// Some code calls the store directly, such as `ChainReader`, `CheckpointReader`, [RowCursor] and
+/// the refills of [TurnBuilder]. Such a read must precede the changes that concern it, or check its
+/// rows with [TurnChanges#takes] and [TurnChanges#writes].
+///
+/// ## The phases
+///
+/// [TurnBuilder#fill] runs them in this order:
+///
+/// 1. The results of background tasks are applied, before the turn makes them outdated.
+/// 2. The [Chores] run, so that the commands see the leases and delays that have ended.
+/// 3. The commands are decided in order. Once one does not fit, it and all later ones become
+///    [#unfinished], so that none overtakes another.
+/// 4. [ChainTurn#finish] writes what follows from the items that have moved or ended.
+/// 5. Items are assigned to waiting lease requests, including items that this turn has added. This
+///    can find expired items, for which [ChainTurn#finishAssignment] repeats the previous phase.
+/// 6. The records that describe the whole turn are written, such as the low-water marks.
+///
+/// The turn and `queue.chain` state their invariants with `assert`. Tests check them, and a node
+/// does not, so unexpected data in a store cannot make an assertion stop a partition.
 public final class Turn {
   /// The most rows whose `extra` is read in one query. Each may have several kilobytes.
   private static final int EXTRAS_MAX = 1_000;
@@ -278,6 +305,7 @@ public final class Turn {
       unfinished.add(submission);
       return false;
     }
+    assert !turnContext.chain().isFinished() : "a command was decided after ChainTurn.finish";
     changes().beginCommand();
     R value = value(submission.remaining());
     leased.releaseFollowers();
@@ -307,6 +335,7 @@ public final class Turn {
 
   /// Reserves the memory that the store needs for the commit. May block.
   public void reserveForCommit() {
+    assert turnContext.chain().isSettled() : "the turn lacks the consequences of a departure";
     if (changes().movedBytes() > 0 && !changes().isTooLarge() && store.limits().readsMovedRows()) {
       turnContext.budget().reserve(MemoryPool.costOf(changes().movedBytes()));
     }

@@ -83,6 +83,9 @@ public final class TurnChanges {
   }
 
   void move(ItemHead row, Move move) {
+    assert move.from() == row.position() : "the move is that of another row";
+    assert moves.isEmpty() || Position.number(moves.getLast().to()) < Position.number(move.to())
+        : "indexOf needs the moves in the order of their new positions";
     bytes += MOVE_FACTOR * row.sizeBytes();
     movedBytes += row.sizeBytes();
     moves.add(move);
@@ -92,7 +95,8 @@ public final class TurnChanges {
 
   /// Replaces this turn's move to the same position.
   public void amend(Move move) {
-    moves.set(indexOf(move.to(), moves, Move::to), move);
+    Move replaced = moves.set(indexOf(move.to(), moves, Move::to), move);
+    assert replaced.from() == move.from() : "an amended move must move the same row";
   }
 
   /// Cancels this turn's move to `position`. The caller must move or delete the row afterwards.

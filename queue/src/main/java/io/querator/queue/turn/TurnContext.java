@@ -22,7 +22,6 @@ import io.querator.queue.transfer.TransferTargets;
 import io.querator.storage.PartitionStore;
 import io.querator.storage.catalog.PauseHistory;
 import io.querator.storage.item.AffinityKey;
-import io.querator.storage.item.ChainRows;
 import io.querator.storage.item.FirstTimes;
 import io.querator.storage.item.ItemChain;
 import io.querator.storage.item.ItemExtra;
@@ -505,7 +504,7 @@ public final class TurnContext {
           move(
               stored,
               memory.nextNotReady(),
-              ChainRows.kept(0),
+              ChainTurn.KEPT_PLACEHOLDER,
               head.attempts(),
               null,
               null,
