@@ -43,7 +43,7 @@ def test_a_rerun_step_gets_all_its_attempts_again(tasks, queue, name):
 
 
 @pytest.mark.parametrize("is_async", [False, True])
-def test_the_undo_waits_for_a_running_part_and_no_other_part_starts(tasks, is_async):
+def test_the_undo_waits_for_a_nested_part_and_no_other_part_starts(tasks, is_async):
     effects, started = [], threading.Event()
 
     @tasks.task
@@ -55,8 +55,12 @@ def test_the_undo_waits_for_a_running_part_and_no_other_part_starts(tasks, is_as
             effects.append("stopped")
 
     @tasks.task
+    def leg() -> None:
+        current_item().gather("bookings", [book.using(group="g").item() for _ in range(3)])
+
+    @tasks.task
     def trip() -> None:
-        current_item().gather("bookings", [book.using(group="g").item() for _ in range(3)], timeout=1)
+        current_item().gather("legs", [leg.item()], timeout=1)
 
     def undo(failed):
         started.wait(60)

@@ -1360,6 +1360,7 @@ export interface QueueCancelRequest {
 export interface QueueCancelResponse {
   items?: QueueCancelledItem[];
   skipped_queues?: string[];
+  parts_open?: boolean;
 }
 
 export interface QueueCancelledItem {

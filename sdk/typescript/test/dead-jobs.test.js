@@ -26,11 +26,12 @@ onNode("a rerun step gets all its attempts again", async ({ client, tasks, deadQ
   assert.deepEqual(effects, ["charge", "invoice", "invoice", "invoice", "invoice"]);
 });
 
-onNode("the undo waits for a running part, and no other part starts", async ({ tasks, serve }) => {
-  const [trip, book, effects] = [tasks.task("trip"), tasks.task("book"), []];
+onNode("the undo waits for a nested part, and no other part starts", async ({ tasks, serve }) => {
+  const [trip, leg, book, effects] = [tasks.task("trip"), tasks.task("leg"), tasks.task("book"), []];
   const parts = () => [1, 2, 3].map(() => book.item({}, { group: "g" }));
   serve(
-    trip.handler((_, item) => item.gather("bookings", parts(), { timeoutMs: 1000 })),
+    trip.handler((_, item) => item.gather("legs", [leg.item({})], { timeoutMs: 1000 })),
+    leg.handler((_, item) => item.gather("bookings", parts())),
     book.handler(async (_, item) => {
       effects.push("started");
       await once(item.signal, "abort");

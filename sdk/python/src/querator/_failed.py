@@ -150,10 +150,10 @@ class Failed:
         return key_of_step(self.id, self._item._attempt.failed_job.get("undone_runs", 0), label, name)
 
     def cancel_parts(self) -> None:
-        """Cancels the job's parts, and waits until none of those of its last gather is waiting or running.
+        """Cancels the job's parts at every depth, and waits until none of them is waiting or running.
 
         Call it before you undo anything, because parts outlive a gather that has timed out. It raises
-        `PermissionError` if the API key may not cancel or read some of the parts.
+        `PermissionError` if the API key may not cancel some of the parts.
         """
         self._tasks.client._run_calls(cancel_parts, StepCall(self._item, blocking=True), self.id)
 

@@ -79,7 +79,7 @@ class FakeJobCalls:
         return {"state": "gone"}
 
     def _cancel(self, queue: str, fields: Json) -> Json:
-        reason, items = fields.get("reason", ""), []
+        reason, items, is_open = fields.get("reason", ""), [], False
         require(
             len(reason.encode()) <= _REASON_BYTES_MAX,
             "reason is invalid; cannot be greater than '1024' bytes",
@@ -89,7 +89,8 @@ class FakeJobCalls:
             if job and (not job.ended or (job.state == "dead" and fields.get("cancel_parts"))):
                 self._jobs.cancel(job, reason)
             items.append({"id": job.id, "state": job.state} if job else {"state": "gone"})
-        return {"items": items}
+            is_open |= bool(job and fields.get("cancel_parts") and self._jobs.has_cancelling_part(job))
+        return {"items": items, "parts_open": True} if is_open else {"items": items}
 
     def _signal(self, queue: str, fields: Json) -> Json:
         self._jobs.require_keep(queue)

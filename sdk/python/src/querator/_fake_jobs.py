@@ -240,6 +240,9 @@ class FakeJobs:
         for part in job.all_parts:
             self.cancel(part, reason)
 
+    def has_cancelling_part(self, job: FakeJob) -> bool:
+        return any(part.state == "cancelling" or self.has_cancelling_part(part) for part in job.all_parts)
+
     def redrive(self, job: FakeJob, resume: bool | None) -> None:
         self.move(job, self.now)
         job.fields["undone_runs"] = job.fields.get("undone_runs", 0) + job.undone

@@ -86,7 +86,15 @@ export class JobCalls {
       }
       return { id: job?.id ?? id, state: job?.phase(this.store.now) ?? "gone" };
     });
-    return { items };
+    const isOpen =
+      cancel_parts && ids.some((id) => this.#hasCancellingPart(this.store.find({ queue_name, id, alias })));
+    return isOpen ? { items, parts_open: true } : { items };
+  }
+
+  #hasCancellingPart(job: FakeJob | undefined): boolean {
+    return (job?.children ?? []).some(
+      (part) => part.phase(this.store.now) === "cancelling" || this.#hasCancellingPart(part),
+    );
   }
 
   #signal(fields: JobFields): messages.Checkpoint {

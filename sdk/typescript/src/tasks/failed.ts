@@ -71,8 +71,8 @@ export interface FailedWithSignals<P = unknown> extends Failed<P> {
   /** With a `fallback`, the value has its type. */
   signal<V>(this: void, name: string, fallback: V): V;
   /**
-   * Cancels the job's parts, and waits until none of those of its last gather is waiting or running. Await it before you
-   * undo anything, because parts outlive a gather that has timed out. It fails if the API key may not cancel or read some
+   * Cancels the job's parts at every depth, and waits until none of them is waiting or running. Await it before you
+   * undo anything, because parts outlive a gather that has timed out. It fails if the API key may not cancel some
    * of the parts.
    */
   cancelParts(this: void): Promise<void>;
@@ -130,12 +130,11 @@ export async function readFailed<P>(
       const stored = existing(signals).get(name);
       return stored ? valueOf(stored) : fallback;
     },
-    cancelParts: async () => {
-      // After a redrive, the cancel would stop the job itself.
-      const stored = await readCheckpoints(item, link);
-      if (stored instanceof Reject) throw stored;
-      await cancelParts(link.call, item, id);
-    },
+    cancelParts: () =>
+      cancelParts(link.call, item, id, async () => {
+        const stored = await readCheckpoints(item, link);
+        if (stored instanceof Reject) throw stored;
+      }),
     stepKey: (name, options = {}) => {
       checkOptions("the options of stepKey", options, { loop: true });
       return scopeOf(steps, name, options.loop).stepKey(runOf(id, link.job.undone_runs), name);

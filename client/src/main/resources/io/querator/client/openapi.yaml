@@ -11143,6 +11143,12 @@ components:
           x-protobuf-name: skippedQueues
           x-protobuf-number: 2
           x-protobuf-type: repeated string
+        parts_open:
+          description: With `cancel_parts`, whether a part outside of `skipped_queues` may still be waiting or running. This covers nested parts and those of earlier splits. Repeat the call until it is false.
+          type: boolean
+          x-protobuf-name: partsOpen
+          x-protobuf-number: 500
+          x-protobuf-type: bool
     QueueCancelledItem:
       type: object
       x-protobuf-message: querator.QueueCancelledItem

@@ -81,8 +81,12 @@ public sealed interface JobCommand<R> extends Command<R> {
   /// @param onlyWithParts whether a partition that has never had parts ignores the command
   /// @param nestedQueues queues that the partition returns from now on, in place of a partition
   ///   that is being removed
+  /// @param untilEnded whether the sender must also try again while a part may not have ended
   record CancelParts(
-      List<Cancellation> cancellations, boolean onlyWithParts, List<String> nestedQueues)
+      List<Cancellation> cancellations,
+      boolean onlyWithParts,
+      List<String> nestedQueues,
+      boolean untilEnded)
       implements JobCommand<Optional<List<String>>> {
     public CancelParts {
       cancellations = List.copyOf(cancellations);
@@ -90,7 +94,7 @@ public sealed interface JobCommand<R> extends Command<R> {
     }
 
     public CancelParts(List<Cancellation> cancellations, boolean onlyWithParts) {
-      this(cancellations, onlyWithParts, List.of());
+      this(cancellations, onlyWithParts, List.of(), false);
     }
 
     @Override

@@ -78,6 +78,7 @@ public record CancelHandler(NodeService service, AfterOutbox afterOutbox)
     private final CancelScope scope;
     private final Map<ItemId, String> states = new HashMap<>();
     private final Set<String> partQueues = new HashSet<>();
+    private final Set<String> parents = new HashSet<>();
     private boolean hasSent;
 
     private Run(
@@ -121,9 +122,12 @@ public record CancelHandler(NodeService service, AfterOutbox afterOutbox)
       if (ids.isEmpty()) {
         response.addItemsBuilder().setState(GONE);
       }
-      return response
-          .addAllSkippedQueues(new CancelDelivery(service.transfers()).skipped(scope, partQueues))
-          .build();
+      CancelDelivery delivery = new CancelDelivery(service.transfers());
+      if (request.getCancelParts()) {
+        Cancellation cause = new Cancellation(List.of(), request.getReason(), scope);
+        response.setPartsOpen(!delivery.haveEnded(parents, cause, partQueues));
+      }
+      return response.addAllSkippedQueues(delivery.skipped(scope, partQueues)).build();
     }
 
     /// Other partitions may have cancelled their jobs.
@@ -195,6 +199,7 @@ public record CancelHandler(NodeService service, AfterOutbox afterOutbox)
     /// Returns the states by row, without the jobs that have moved, and notes the queues of their
     /// parts.
     private Map<ItemId, String> statesOf(Answer answer) {
+      parents.addAll(answer.result().parents());
       partQueues.addAll(answer.result().partQueues());
       Map<ItemId, String> byRow = new HashMap<>();
       for (int i = 0; i < answer.rows().size(); i++) {

@@ -172,10 +172,10 @@ public final class Failed<P> {
     return round.stepKey(id(), job.getUndoneRuns(), name);
   }
 
-  /// Cancels the job's parts, and waits until none of those of its last gather is waiting or
-  /// running. Call it before you undo anything, because parts outlive a gather that has timed out.
+  /// Cancels the job's parts at every depth, and waits until none of them is waiting or running.
+  /// Call it before you undo anything, because parts outlive a gather that has timed out.
   ///
-  /// @throws IllegalStateException if the API key may not cancel or read some of the parts
+  /// @throws IllegalStateException if the API key may not cancel some of the parts
   /// @throws Reject if the failed job was redriven or deleted
   public void cancelParts() throws InterruptedException {
     new FailedParts(item.attempt().store, item.queue(), id()).cancel();

@@ -265,6 +265,9 @@ final class FakeCalls implements LocalCalls {
           .addItemsBuilder()
           .setId(found.map(job -> job.item.getId()).orElse(id))
           .setState(found.map(job -> jobs.cancel(job, request.getReason())).orElse("gone"));
+      if (request.getCancelParts() && found.filter(jobs::hasCancellingPart).isPresent()) {
+        response.setPartsOpen(true);
+      }
     }
     return response.build();
   }

@@ -305,6 +305,11 @@ final class FakeJobs {
     }
   }
 
+  synchronized boolean hasCancellingPart(FakeJob job) {
+    return job.children.stream()
+        .anyMatch(part -> part.state == State.CANCELLING || hasCancellingPart(part));
+  }
+
   private void cancelWithParts(FakeJob job, String reason) {
     Item<?> running = job.running;
     if (running != null && job.state == State.LEASED) {

@@ -34,6 +34,7 @@ final class CancelCodec {
         Wire.CancelParts.newBuilder()
             .setPartition(partition)
             .setOnlyWithParts(command.onlyWithParts())
+            .setUntilEnded(command.untilEnded())
             .addAllNestedQueues(command.nestedQueues());
     command.cancellations().forEach(one -> message.addCancellations(message(one)));
     return message.build();
@@ -41,6 +42,7 @@ final class CancelCodec {
 
   static Wire.CommandOutcome message(CancelResult result) {
     return done(result.partQueues())
+        .addAllCancelledParents(result.parents())
         .addAllCancelStates(result.states().stream().map(STATES::indexOf).toList())
         .build();
   }
@@ -73,13 +75,15 @@ final class CancelCodec {
     return new JobCommand.CancelParts(
         message.getCancellationsList().stream().map(CancelCodec::cancellation).toList(),
         message.getOnlyWithParts(),
-        message.getNestedQueuesList());
+        message.getNestedQueuesList(),
+        message.getUntilEnded());
   }
 
   static CancelResult result(Wire.CommandOutcome outcome) {
     return new CancelResult(
         outcome.getCancelStatesList().stream().map(STATES::get).toList(),
-        outcome.getPartQueuesList());
+        outcome.getPartQueuesList(),
+        outcome.getCancelledParentsList());
   }
 
   private static Cancellation cancellation(Wire.Cancellation message) {

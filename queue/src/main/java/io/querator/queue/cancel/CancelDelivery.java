@@ -75,17 +75,28 @@ public final class CancelDelivery {
     }
     List<StateKey> delivered = new ArrayList<>();
     byRoute.forEach((route, some) -> {
-      if (deliver(route, some.stream().map(OutgoingCancellation::cancellation).toList())) {
+      if (deliver(route, some.stream().map(OutgoingCancellation::cancellation).toList(), false)) {
         some.forEach(one -> delivered.add(one.key()));
       }
     });
     return delivered;
   }
 
+  /// Delivers a cancellation that is already stored, and returns whether all the parts in its scope
+  /// have ended. A partition that is unavailable counts as having open parts.
+  ///
+  /// @param parents any number of origins and runs, in place of the ids of `cause`
+  public boolean haveEnded(
+      Collection<String> parents, Cancellation cause, Collection<String> partQueues) {
+    Route route = new Route(cause.scope(), List.copyOf(partQueues));
+    return CancelTurn.pages(parents).stream()
+        .allMatch(page -> deliver(route, List.of(cause.of(page)), true));
+  }
+
   /// Each partition responds with the queues to which its parts have sent parts, and those are
   /// visited next. A partition may be added meanwhile, so the delivery is complete only if the
   /// latest definitions show none that was left out.
-  private boolean deliver(Route route, List<Cancellation> cancellations) {
+  private boolean deliver(Route route, List<Cancellation> cancellations, boolean untilEnded) {
     Set<String> queues = new TreeSet<>(route.queues());
     Set<PartitionKey> visited = new HashSet<>();
     Set<PartitionKey> visitedUnlisted = new HashSet<>();
@@ -98,7 +109,7 @@ public final class CancelDelivery {
             requests(
                 queue,
                 queue.isIn(route.scope())
-                    ? new JobCommand.CancelParts(cancellations, false)
+                    ? new JobCommand.CancelParts(cancellations, false, List.of(), untilEnded)
                     : QUESTION,
                 visited));
       }
@@ -107,7 +118,10 @@ public final class CancelDelivery {
         for (CancelTargets.Target queue : existing(targets.queueNames())) {
           if (!queues.contains(queue.settings().queue()) && queue.isIn(route.scope())) {
             requests.addAll(
-                requests(queue, new JobCommand.CancelParts(cancellations, true), visitedUnlisted));
+                requests(
+                    queue,
+                    new JobCommand.CancelParts(cancellations, true, List.of(), untilEnded),
+                    visitedUnlisted));
           }
         }
       }
@@ -205,7 +219,7 @@ public final class CancelDelivery {
       return false;
     }
     JobCommand.CancelParts command =
-        new JobCommand.CancelParts(List.of(), false, List.copyOf(nested));
+        new JobCommand.CancelParts(List.of(), false, List.copyOf(nested), false);
     return nested.isEmpty()
         || send(
             List.of(new CancelTargets.Request<>(name, queue.partitions().getFirst(), command)),

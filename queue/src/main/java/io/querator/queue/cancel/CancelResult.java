@@ -8,7 +8,8 @@ import java.util.stream.Stream;
 ///
 /// @param states one for each id of the command
 /// @param partQueues the queues to which the cancelled items are known to have sent parts
-public record CancelResult(List<State> states, List<String> partQueues) {
+/// @param parents the origins and runs under which those parts are cancelled
+public record CancelResult(List<State> states, List<String> partQueues, List<String> parents) {
   public enum State {
     CANCELLED,
     /// The item ends as cancelled when its lease ends.
@@ -22,6 +23,7 @@ public record CancelResult(List<State> states, List<String> partQueues) {
   public CancelResult {
     states = List.copyOf(states);
     partQueues = partQueues.stream().distinct().toList();
+    parents = parents.stream().distinct().toList();
   }
 
   /// Adds the result of a later turn, to which this one has left some of the items.
@@ -30,6 +32,7 @@ public record CancelResult(List<State> states, List<String> partQueues) {
         IntStream.range(0, states.size())
             .mapToObj(i -> states.get(i) == State.MOVED ? next.states.get(i) : states.get(i))
             .toList(),
-        Stream.concat(partQueues.stream(), next.partQueues.stream()).toList());
+        Stream.concat(partQueues.stream(), next.partQueues.stream()).toList(),
+        Stream.concat(parents.stream(), next.parents.stream()).toList());
   }
 }

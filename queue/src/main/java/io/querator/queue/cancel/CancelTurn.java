@@ -11,6 +11,7 @@ import io.querator.storage.PartitionStore;
 import io.querator.storage.item.ItemChain;
 import io.querator.storage.item.ItemExtra;
 import io.querator.storage.item.ItemHead;
+import io.querator.storage.item.JobRuns;
 import io.querator.storage.item.Move;
 import io.querator.storage.item.PartQueues;
 import io.querator.storage.item.StoredItem;
@@ -84,6 +85,7 @@ public final class CancelTurn {
             .toList();
     Map<ItemId, CancelResult.State> states = new HashMap<>();
     Set<String> partQueues = new TreeSet<>();
+    List<String> parents = new ArrayList<>();
     List<Long> leased = new ArrayList<>();
     turn.chain()
         .withExtras(
@@ -94,12 +96,12 @@ public final class CancelTurn {
               if (state == CancelResult.State.CANCELLING) {
                 leased.add(row.position());
               }
-              switch (state) {
-                case CANCELLED, CANCELLING -> cascade().add(extra, cause);
-                case DEAD -> cascade().addDead(extra, cause);
-                case MOVED -> {}
-              }
-              if (state != CancelResult.State.MOVED) {
+              if (state != CancelResult.State.MOVED && !extra.chain().partQueues().isEmpty()) {
+                // The parts that a dead job sends after a redrive must still run.
+                List<String> names =
+                    state == CancelResult.State.DEAD ? JobRuns.of(extra) : List.of(extra.origin());
+                cascade().add(extra, names, cause);
+                parents.addAll(names);
                 partQueues.addAll(extra.chain().partQueues());
               }
             });
@@ -108,7 +110,8 @@ public final class CancelTurn {
         command.ids().stream()
             .map(id -> states.getOrDefault(id, CancelResult.State.MOVED))
             .toList(),
-        List.copyOf(partQueues));
+        List.copyOf(partQueues),
+        parents);
   }
 
   private CancelResult.State cancel(ItemHead row, ItemExtra extra, JobCommand.Cancel command) {

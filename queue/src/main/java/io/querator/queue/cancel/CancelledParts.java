@@ -16,6 +16,7 @@ import io.querator.storage.state.cancel.CancelScope;
 import io.querator.storage.state.cancel.Cancellation;
 import io.querator.storage.state.cancel.Tombstone;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
@@ -66,7 +67,23 @@ public record CancelledParts(PartitionStore store, TurnContext turn, CancelTarge
     if (added) {
       markLeased();
     }
-    return full ? Optional.empty() : Optional.of(memory.chains.nestedQueues());
+    return full || (command.untilEnded() && hasOpenParts(command.cancellations()))
+        ? Optional.empty()
+        : Optional.of(memory.chains.nestedQueues());
+  }
+
+  private boolean hasOpenParts(List<Cancellation> cancellations) {
+    Set<String> jobs = new HashSet<>();
+    cancellations.forEach(one -> jobs.addAll(one.ids()));
+    if (jobs.stream().anyMatch(cancels().tombstones::isSweeping)) {
+      return true;
+    }
+    Set<String> running = new HashSet<>();
+    forEachLeased(
+        true,
+        (_, extra) ->
+            JobRuns.cancelling(extra).stream().filter(jobs::contains).forEach(running::add));
+    return !running.isEmpty();
   }
 
   private List<String> unknown(Cancellation cancellation) {
@@ -76,8 +93,8 @@ public record CancelledParts(PartitionStore store, TurnContext turn, CancelTarge
 
   private void markLeased() {
     Map<String, List<Long>> byReason = new TreeMap<>();
-    List<ItemHead> page = new ArrayList<>();
-    BiConsumer<ItemHead, ItemExtra> check =
+    forEachLeased(
+        false,
         (head, extra) -> {
           Tombstone tombstone = cancels().tombstones.ofItem(extra);
           if (tombstone != null) {
@@ -86,11 +103,18 @@ public record CancelledParts(PartitionStore store, TurnContext turn, CancelTarge
                 .computeIfAbsent(tombstone.cancellation().reason(), _ -> new ArrayList<>())
                 .add(head.position());
           }
-        };
+        });
+    byReason.forEach((reason, positions) ->
+        CancelTurn.pages(positions).forEach(some -> turn.cancels().mark(some, reason)));
+  }
+
+  /// Visits either the leased items that are marked as cancelled, or the others.
+  private void forEachLeased(boolean marked, BiConsumer<ItemHead, ItemExtra> check) {
+    List<ItemHead> page = new ArrayList<>();
     turn.memory()
         .leases
         .forEach(head -> {
-          if (!cancels().leases.isCancelled(head.position())) {
+          if (cancels().leases.isCancelled(head.position()) == marked) {
             page.add(head);
           }
           if (page.size() == PartSweep.PAGE_ROWS) {
@@ -99,8 +123,6 @@ public record CancelledParts(PartitionStore store, TurnContext turn, CancelTarge
           }
         });
     turn.chain().withExtras(page, check);
-    byReason.forEach((reason, positions) ->
-        CancelTurn.pages(positions).forEach(some -> turn.cancels().mark(some, reason)));
   }
 
   /// Must be called for the items of an accepted batch. Those that are parts of cancelled jobs are

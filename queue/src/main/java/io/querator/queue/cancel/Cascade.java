@@ -3,7 +3,6 @@ package io.querator.queue.cancel;
 import io.querator.queue.memory.PartitionMemory;
 import io.querator.queue.turn.TurnContext;
 import io.querator.storage.item.ItemExtra;
-import io.querator.storage.item.JobRuns;
 import io.querator.storage.item.PartQueues;
 import io.querator.storage.state.cancel.CancelScope;
 import io.querator.storage.state.cancel.Cancellation;
@@ -32,12 +31,7 @@ final class Cascade {
     add(item, List.of(item.origin()), cause);
   }
 
-  /// Cancels the parts that a dead job has sent, but not those that it sends after a redrive.
-  void addDead(ItemExtra item, Cancellation cause) {
-    add(item, JobRuns.of(item), cause);
-  }
-
-  private void add(ItemExtra item, List<String> names, Cancellation cause) {
+  void add(ItemExtra item, List<String> names, Cancellation cause) {
     List<String> queues = item.chain().partQueues();
     if (!queues.isEmpty() && !cause.scope().equals(CancelScope.NONE)) {
       Parents parents = byCause.computeIfAbsent(cause.of(List.of()), _ -> new Parents());

@@ -79,6 +79,11 @@ public final class Tombstones {
     return isEmpty() ? null : above(item).filter(one -> !one.unsentOnly()).findFirst().orElse(null);
   }
 
+  /// Whether the sweep may still find waiting parts of this job.
+  boolean isSweeping(String job) {
+    return byJob.getOrDefault(job, List.of()).stream().anyMatch(one -> items.has(one.number()));
+  }
+
   /// Must be called for an item that gets a new position, which the sweep may have passed already.
   public void sweepAgainFor(ItemExtra item) {
     Tombstone tombstone = ofItem(item);

@@ -94,6 +94,25 @@ final class CancelTest {
   }
 
   @Test
+  void waitsOnlyForTheLeasedPartsOfTheGivenJobs() {
+    produceParts(1);
+    lease(1);
+    cancelParent();
+    done(untilEnded("another"));
+    queue.restart();
+
+    assertThat(IntStream.range(0, 20).anyMatch(_ -> done(untilEnded("another")).isPresent()))
+        .as("ended once the sweep has finished")
+        .isTrue();
+    assertThat(done(untilEnded(PARENT))).isEmpty();
+  }
+
+  private static JobCommand.CancelParts untilEnded(String job) {
+    return new JobCommand.CancelParts(
+        List.of(new Cancellation(List.of(job), "stop", CancelScope.ALL)), false, List.of(), true);
+  }
+
+  @Test
   void marksMoreLeasedPartsThanFitIntoOnePage() {
     List<ItemId> ids = produceParts(1_100);
     lease(1_000);

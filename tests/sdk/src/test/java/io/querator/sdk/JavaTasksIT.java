@@ -143,10 +143,11 @@ final class JavaTasksIT {
   }
 
   @Test
-  void stopsTheRunningPartBeforeTheUndo() throws Exception {
+  void stopsANestedPartBeforeTheUndo() throws Exception {
     CompletableFuture<Void> started = new CompletableFuture<>();
     CompletableFuture<Void> stopped = new CompletableFuture<>();
     CompletableFuture<Boolean> stoppedFirst = new CompletableFuture<>();
+    var leg = queue.task("leg", Input.class, Integer.class);
     var book = queue.task("book", Input.class, Integer.class);
     Worker worker =
         tasks
@@ -163,6 +164,9 @@ final class JavaTasksIT {
                 })
             .handle(
                 echo,
+                item -> item.gather("legs", List.of(leg.item(new Input(1))), Integer.class, _ -> 0))
+            .handle(
+                leg,
                 item ->
                     item.gather(
                         "bookings", List.of(book.item(new Input(1))), Integer.class, _ -> 0))

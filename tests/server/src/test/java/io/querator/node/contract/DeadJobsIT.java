@@ -2,6 +2,7 @@ package io.querator.node.contract;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.awaitility.Awaitility.await;
 
 import io.querator.client.message.Checkpoint;
 import io.querator.client.message.QueueCancelRequest;
@@ -144,6 +145,7 @@ class DeadJobsIT {
       chains.split(calls.lease(), "1s", ChainCalls.to(parts, "part"));
       chains.split(chains.lease(parts), "1h", ChainCalls.to(parts, "nested"));
       Leased nested = chains.lease(parts);
+      chains.split(calls.lease(), "1s", ChainCalls.to(parts, "of a later split"));
       calls.reject(calls.lease());
 
       var cancel =
@@ -157,6 +159,11 @@ class DeadJobsIT {
           .isEqualTo("cancelled");
       assertThat(chains.state(parts, nested.item().getOrigin()).getStatus())
           .isEqualTo("cancelling");
+      for (int poll = 0; poll < 3; poll++) {
+        assertThat(calls.client().cancel(cancel.build()).getPartsOpen()).isTrue();
+      }
+      chains.fail(nested, "interrupted", false);
+      await().until(() -> !calls.client().cancel(cancel.build()).getPartsOpen());
       calls.redrive(request -> request.setResume(false));
     }
   }
