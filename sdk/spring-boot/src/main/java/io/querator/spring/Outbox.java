@@ -1,13 +1,23 @@
 package io.querator.spring;
 
 import static java.util.Objects.requireNonNullElse;
+import static org.springframework.util.StringUtils.unqualify;
 
+import io.querator.client.QueratorClient;
+import io.querator.client.QueratorException;
+import io.querator.client.message.OutboxesListRequest;
 import io.querator.client.work.FakeNode;
 import io.querator.client.work.OutboxRow;
 import java.sql.Connection;
 import java.util.List;
 import java.util.Map;
 import javax.sql.DataSource;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+import org.springframework.beans.factory.ListableBeanFactory;
+import org.springframework.dao.DataAccessException;
+import org.springframework.dao.InvalidDataAccessResourceUsageException;
+import org.springframework.jdbc.core.JdbcOperations;
 import org.springframework.jdbc.core.JdbcTemplate;
 import org.springframework.jdbc.datasource.DataSourceTransactionManager;
 import org.springframework.transaction.support.TransactionSynchronization;
@@ -17,6 +27,8 @@ import org.springframework.util.Assert;
 
 /// The outbox table in the application's database. Only this class needs `spring-jdbc`.
 final class Outbox {
+  private static final Logger LOG = LoggerFactory.getLogger(Jobs.class);
+
   private final DataSource database;
   private final JdbcTemplate jdbc;
   private final String table;
@@ -27,6 +39,41 @@ final class Outbox {
     this.table = table;
   }
 
+  /// Fails if the table, a column or the right to insert is missing. The statement inserts no row.
+  void check(ListableBeanFactory beans) {
+    // Spring Boot runs its migrations before it creates these beans, even if all beans are lazy.
+    beans.getBeansOfType(JdbcOperations.class);
+    try {
+      jdbc.update(insertInto() + "SELECT NULL, NULL, NULL, NULL FROM (SELECT 1) t WHERE 1 = 0");
+    } catch (InvalidDataAccessResourceUsageException e) {
+      throw new SetupException(
+          "querator.outbox.table is '%s', but must name a writable table from `querator outbox ddl`"
+              .formatted(table),
+          e.getMostSpecificCause());
+    } catch (DataAccessException e) {
+      LOG.warn("cannot check the outbox table {}: {}", table, e.getMessage());
+    }
+  }
+
+  /// Warns unless a node reads a table of this name, in any schema. Blocks.
+  void checkReader(QueratorClient client) {
+    try {
+      if (client.listOutboxes(OutboxesListRequest.getDefaultInstance()).getItemsList().stream()
+          .noneMatch(read -> unqualify(read.getTable()).equalsIgnoreCase(unqualify(table)))) {
+        LOG.warn(
+            "no node reads the outbox table {}; its jobs wait until you start the nodes with --outbox",
+            table);
+      }
+    } catch (QueratorException e) {
+      // The nodes may be down, and the key does not need the permission system.health.
+      LOG.debug("cannot list the outboxes of the nodes", e);
+    }
+  }
+
+  private String insertInto() {
+    return "INSERT INTO " + table + " (queue, kind, payload, options) ";
+  }
+
   /// Inserts the row in the current transaction.
   void insert(OutboxRow row) {
     Assert.state(
@@ -34,7 +81,7 @@ final class Outbox {
             && Boolean.FALSE.equals(jdbc.execute(Connection::getAutoCommit)),
         "the outbox cannot join this transaction; enqueue before the commit, in a transaction of the primary DataSource");
     jdbc.update(
-        "INSERT INTO " + table + " (queue, kind, payload, options) VALUES (?, ?, ?, ?)",
+        insertInto() + "VALUES (?, ?, ?, ?)",
         row.queue(),
         row.kind(),
         row.payload(),

@@ -13,6 +13,7 @@ import java.util.function.Consumer;
 import javax.sql.DataSource;
 import org.jspecify.annotations.Nullable;
 import org.springframework.beans.factory.ObjectProvider;
+import org.springframework.beans.factory.SmartInitializingSingleton;
 import org.springframework.boot.autoconfigure.AutoConfiguration;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnClass;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnMissingBean;
@@ -99,6 +100,26 @@ public final class QueratorAutoConfiguration {
             SetupException.naming("querator.outbox.enabled", () -> database.getObject()),
             properties.outbox().table())
         : null;
+  }
+
+  /// Runs after all other beans are created, because any of them may create the table.
+  @Bean
+  SmartInitializingSingleton queratorOutboxCheck(
+      ConfigurableApplicationContext context,
+      QueratorClient client,
+      Optional<Outbox> outbox,
+      Optional<FakeWorker> fake) {
+    return () -> {
+      if (outbox.isPresent()) {
+        outbox.get().check(context);
+        if (fake.isEmpty()) {
+          Thread check =
+              new Thread(() -> outbox.get().checkReader(client), "querator-outbox-check");
+          check.setDaemon(true);
+          check.start();
+        }
+      }
+    };
   }
 
   @Bean

@@ -8,7 +8,7 @@ import org.springframework.boot.diagnostics.FailureAnalysis;
 final class SetupException extends IllegalStateException {
   private static final long serialVersionUID = 1;
 
-  SetupException(Object subject, RuntimeException cause) {
+  SetupException(Object subject, Throwable cause) {
     super(subject + ": " + cause.getMessage(), cause);
   }
 

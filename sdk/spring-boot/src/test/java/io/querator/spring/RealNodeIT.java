@@ -16,19 +16,24 @@ import java.util.UUID;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.CountDownLatch;
 import java.util.stream.IntStream;
+import javax.sql.DataSource;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
 import org.springframework.beans.factory.DisposableBean;
 import org.springframework.boot.builder.SpringApplicationBuilder;
 import org.springframework.boot.health.contributor.HealthIndicator;
 import org.springframework.boot.test.context.runner.ApplicationContextRunner;
+import org.springframework.boot.test.system.CapturedOutput;
+import org.springframework.boot.test.system.OutputCaptureExtension;
 import org.springframework.context.ApplicationContext;
 import org.springframework.context.ApplicationEventPublisher;
 import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.context.event.EventListener;
 import org.springframework.jdbc.core.JdbcTemplate;
+import org.springframework.jdbc.datasource.DelegatingDataSource;
 import org.springframework.transaction.support.TransactionSynchronization;
 import org.springframework.transaction.support.TransactionSynchronizationManager;
 import org.springframework.transaction.support.TransactionTemplate;
@@ -84,6 +89,21 @@ final class RealNodeIT {
         .untilAsserted(() ->
             assertThat(query("SELECT id FROM purchase WHERE receipted"))
                 .containsExactlyInAnyOrder("1", "3"));
+  }
+
+  @Test
+  @ExtendWith(OutputCaptureExtension.class)
+  void warnsOfAnOutboxThatNoNodeReads(CapturedOutput log) {
+    DataSource database = shop.getBean(DataSource.class);
+    new JdbcTemplate(database).execute("CREATE TABLE unread (LIKE querator_outbox)");
+
+    shop.getBean(Outbox.class).checkReader(shop.getBean(QueratorClient.class));
+    application
+        .withBean(DataSource.class, () -> new DelegatingDataSource(database))
+        .withPropertyValues("querator.outbox.enabled=true", "querator.outbox.table=unread")
+        .run(_ -> await().until(() -> log.getAll().contains("outbox table unread")));
+
+    assertThat(log).containsOnlyOnce("no node reads");
   }
 
   @Test
