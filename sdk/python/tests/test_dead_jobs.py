@@ -8,7 +8,7 @@ import httpx
 import pytest
 from support import until
 
-from querator import Client, Dead, NewItem, Reject, Tasks, current_item
+from querator import Client, Dead, NewItem, QueratorError, Reject, Tasks, current_item
 from querator.testing import FakeQueue, Simulation
 
 
@@ -125,22 +125,19 @@ def test_a_tasks_own_limit_reports_the_expired_lease(tasks):
 
 
 class Recording(FakeQueue):
-    def __init__(self, is_old):
+    def __init__(self):
         super().__init__()
-        self.is_old, self.waited = is_old, []
+        self.waited = []
 
     async def handle_async_request(self, request):
         self.waited.append("after_outbox" in json.loads(request.content))
-        if self.is_old and self.waited[-1]:
-            message = "after_outbox cannot be used; a node of the cluster is too old"
-            return httpx.Response(400, json={"code": 400, "message": message})
         return await super().handle_async_request(request)
 
 
-@pytest.mark.parametrize(("strict", "is_old"), [("0.6", False), ("0.6", True), (True, False)])
-def test_a_handle_of_0_6_waits_for_the_outbox_where_the_nodes_can(strict, is_old):
-    fake = Recording(is_old)
-    tasks = Tasks("orders", keep=600, strict=strict, client=Client(transport=fake))
+@pytest.mark.parametrize("strict", ["0.6", True])
+def test_a_handle_of_0_6_waits_for_the_outbox_and_others_warn(strict, caplog):
+    fake = Recording()
+    tasks = Tasks("aliased-orders", keep=600, strict=strict, client=Client(transport=fake))
     order = tasks.task(name="order")(lambda: None)
     order.using(alias="a").enqueue()
     job = order.job(alias="a")
@@ -153,3 +150,21 @@ def test_a_handle_of_0_6_waits_for_the_outbox_where_the_nodes_can(strict, is_old
         fake.waited.clear()
         use()
         assert fake.waited[0] == (strict == "0.6")
+
+    assert [order.job(alias=alias).cancel() for alias in "bc"] == ["gone", "gone"]
+    assert caplog.text.count("in an outbox") == (0 if strict == "0.6" else 1)
+
+
+@pytest.mark.parametrize(("code", "message"), [(400, "after_outbox cannot be used"), (454, "rows are held")])
+def test_a_handle_of_0_6_reports_why_it_cannot_wait_for_the_outbox(code, message):
+    answers = [httpx.Response(code, json={"code": code, "message": message})]
+
+    def answer(_):
+        if not answers:
+            raise httpx.ReadTimeout("timed out")
+        return answers.pop()
+
+    tasks = Tasks("orders", strict="0.6", client=Client(transport=httpx.MockTransport(answer), timeout=1))
+
+    with pytest.raises(QueratorError, match=message):
+        tasks.job(alias="a").cancel()

@@ -69,6 +69,7 @@ export class Connection {
     const repeatable = !call.fields || HARMLESS_CALL.test(call.name) || Boolean(call.fields.idempotency_key);
     const pauseMax = Math.min(patienceMs / 2, BACKOFF_MS_MAX);
     const unreachable = new Set<string>();
+    let held: QueratorError | undefined;
     for (let failures = 1; ; failures++) {
       const began = performance.now();
       const left = Math.max(deadline - began, BACKOFF_MS_MIN);
@@ -84,7 +85,11 @@ export class Connection {
         if (waitMax <= 0) throw error;
         if (error.code === 0 && performance.now() - began > patienceMs / 2) patienceMs *= 2; // The network may be slow.
         const pause = hasUntriedNode && error.code !== 454 ? 0 : backoffMs(failures, pauseMax);
-        if (performance.now() + pause + BACKOFF_MS_MIN >= deadline) throw error;
+        if (performance.now() + pause + BACKOFF_MS_MIN >= deadline) {
+          // A node takes seconds to report a held outbox, so the last attempt usually times out.
+          throw held && error.code === 0 ? Object.assign(held, { outcome: error.outcome }) : error;
+        }
+        if (error.code === 454 && call.fields?.after_outbox) held = error;
         await sleep(Math.min(pause, waitMax), undefined, { signal: this.#closed });
       }
     }

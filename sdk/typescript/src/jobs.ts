@@ -191,16 +191,6 @@ export async function find(call: MakeCall, fields: Record<string, unknown>): Pro
   }
 }
 
-/** Like `find`, and sees the outbox rows that were committed before the call, unless a node is older than 0.6.0. */
-export async function findAfterOutbox(call: MakeCall, fields: Record<string, unknown>): Promise<messages.QueueItem> {
-  try {
-    return await find(call, { ...fields, after_outbox: true });
-  } catch (error) {
-    if (!(error instanceof QueratorError && error.message.includes("after_outbox"))) throw error;
-  }
-  return find(call, fields);
-}
-
 export async function listOpenParts(call: MakeCall, queue: string, id: string): Promise<OpenParts> {
   const parts: OpenPart[] = [];
   const skipped = new Set<string>();

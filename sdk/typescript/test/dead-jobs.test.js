@@ -3,7 +3,7 @@ import assert from "node:assert/strict";
 import { once } from "node:events";
 import { test } from "node:test";
 import { Tasks } from "querator";
-import { tapped, until } from "./support.js";
+import { processWarnings, tapped, until } from "./support.js";
 import { redrive, strictTest, taskTest } from "./worlds.js";
 
 const onNode = (name, body) => taskTest(name, body, "0.6");
@@ -83,18 +83,32 @@ onNode("a task's own limit reports the expired lease", async ({ client, tasks, s
   await assert.rejects(result(job), /the lease ran out/);
 });
 
-test("a handle of 0.6 waits for the outbox where the nodes can", async () => {
-  const message = "after_outbox cannot be used; a node of the cluster is too old";
-  const { client, calls } = tapped(
-    (_, number) =>
-      number === 1 ? Response.json({ code: 400, message }, { status: 400 }) : Response.json({ state: "gone" }),
-    { urls: "http://localhost" },
-  );
+for (const [code, message] of [
+  [400, "after_outbox cannot be used"],
+  [454, "rows are held"],
+]) {
+  test(`a handle of 0.6 reports that ${message}`, async () => {
+    const { client, calls } = tapped(
+      (_, number) =>
+        number === 1 ? Response.json({ code, message }, { status: code }) : Promise.reject(new Error("timed out")),
+      { urls: "http://localhost", timeoutMs: 1000 },
+    );
+    const job = new Tasks("orders", { client, strict: "0.6" }).task("order").job({ alias: "a" });
 
-  await new Tasks("orders", { client, strict: "0.6" }).task("order").job({ alias: "a" }).status();
+    await assert.rejects(job.cancel(), { code, message });
 
-  assert.deepEqual(
-    calls.map((call) => call.after_outbox),
-    [true, undefined, undefined],
-  );
+    assert.ok(calls.every((call) => call.after_outbox));
+  });
+}
+
+test("an earlier mode warns once that a cancel has not looked in the outbox", async (t) => {
+  const warnings = processWarnings(t);
+  const { client } = tapped(() => Response.json({ state: "gone", items: [{ state: "gone" }] }), {
+    urls: "http://localhost",
+  });
+  const order = new Tasks("orders", { client }).task("order");
+
+  for (const alias of ["a", "b"]) assert.equal((await order.job({ alias }).cancel()).state, "gone");
+
+  assert.equal(warnings.filter((text) => text.includes("in an outbox")).length, 1);
 });

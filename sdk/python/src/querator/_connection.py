@@ -160,6 +160,7 @@ class Connection(ABC):
     async def repeat(self, call: Call, deadline: float, patience: float = ATTEMPT_SECONDS) -> Json:
         """Sends until the monotonic `deadline`. A node that is silent for `patience` seconds is left."""
         failures = 0
+        held: QueratorError | None = None
         untrusted: set[str] = set()
         unreachable: set[str] = set()
         pause_max = min(patience / 2, _BACKOFF_SECONDS_MAX)
@@ -191,7 +192,13 @@ class Connection(ABC):
                     0 if failures < len(self._urls) and error.code != 454 else backoff(failures, pause_max)
                 )
                 if time.monotonic() + pause + _BACKOFF_SECONDS_MIN >= deadline:
+                    # A node takes seconds to report a held outbox, so the last attempt usually times out.
+                    if held and error.code == 0:
+                        held.outcome = error.outcome
+                        raise held from error
                     raise
+                if error.code == 454 and call.fields.get("after_outbox"):
+                    held = error
             await self._pause(min(pause, wait_max))
 
     def _wait_max(self, call: Call, error: QueratorError, began: float, unreachable: set[str]) -> float:

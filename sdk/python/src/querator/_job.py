@@ -19,7 +19,7 @@ from ._jobs import CancelState, JobInfo, JobPhase, JobStatus, Signal, find_job, 
 from ._journal import Json
 from ._parts import read_value
 from ._results import wait_for_result
-from ._strict import warn_of_cause
+from ._strict import warn_of_cause, warn_once
 from ._values import write_value
 
 if TYPE_CHECKING:
@@ -87,7 +87,7 @@ class Job(Generic[R_co]):
     def cancel(self, reason: str = "") -> CancelState:
         """Cancels the job and its parts (Celery: `revoke`)."""
         job_id, alias = finish(self._target(blocking=True))
-        return self._tasks.client.cancel(self.queue, job_id, alias=alias, reason=reason)
+        return self._warn_if_gone(self._tasks.client.cancel(self.queue, job_id, alias=alias, reason=reason))
 
     def signal(self, name: str, value: object = None) -> Signal:
         """Sends a value to the job's `item.wait_for(name)`."""
@@ -122,7 +122,8 @@ class Job(Generic[R_co]):
     async def cancel_async(self, reason: str = "") -> CancelState:
         """`cancel` for asyncio."""
         job_id, alias = await self._target(blocking=False)
-        return await self._tasks.async_client.cancel(self.queue, job_id, alias=alias, reason=reason)
+        state = await self._tasks.async_client.cancel(self.queue, job_id, alias=alias, reason=reason)
+        return self._warn_if_gone(state)
 
     async def signal_async(self, name: str, value: object = None) -> Signal:
         """`signal` for asyncio."""
@@ -143,6 +144,13 @@ class Job(Generic[R_co]):
     @property
     def _waits_for_outbox(self) -> bool:
         return bool(self.alias) and self._tasks._policy.since_0_6
+
+    def _warn_if_gone(self, state: CancelState) -> CancelState:
+        if state == "gone" and self.alias and not self._waits_for_outbox:
+            warn_once(
+                'a cancel by alias found no job; only strict="0.6" looks in an outbox', queue=self.queue
+            )
+        return state
 
     async def _result(
         self, call: MakeCall, job: Json, timeout: Duration | None, on_progress: Callable[[str], object] | None

@@ -1,10 +1,11 @@
 import { Client } from "../client.js";
 import type { MakeCall } from "../declaring.js";
-import { find, findAfterOutbox, writeRef } from "../jobs.js";
+import { find, writeRef } from "../jobs.js";
 import type { CancelOptions, CancelResult, JobPhase, JobRef, JobStatus, SignalResult } from "../jobs.js";
 import type { ResultOptions } from "../results.js";
 import { refuseOrWarn, type Strictness } from "../strictness.js";
 import { firstChange } from "../values/changes.js";
+import { warnOnce } from "../warnings.js";
 import { validate, type StandardSchema } from "./schemas.js";
 
 /** A handle in the value of a step. */
@@ -98,8 +99,12 @@ export class Job<R = unknown> {
   }
 
   /** Cancels the job and its parts. */
-  cancel(options?: CancelOptions): Promise<CancelResult> {
-    return this.#use((ref) => this.#client.cancel(this.queue, ref, options));
+  async cancel(options?: CancelOptions): Promise<CancelResult> {
+    const result = await this.#use((ref) => this.#client.cancel(this.queue, ref, options));
+    if (result.state === "gone" && !this.id && this.#strict !== "0.6") {
+      warnOnce('a cancel by alias found no job; only strict: "0.6" looks in an outbox');
+    }
+    return result;
   }
 
   /** Sends a value that the handler receives with `waitFor`. */
@@ -125,16 +130,16 @@ export class Job<R = unknown> {
 
   async #use<A>(call: (ref: JobRef) => Promise<A>): Promise<A> {
     if (this.id || !this.#kind) return call(this.#ref);
-    if (this.#strict === "0.6") return call(await this.#resolveAlias(findAfterOutbox));
+    if (this.#strict === "0.6") return call(await this.#resolveAlias({ after_outbox: true }));
     // The earlier modes only warn, so a lookup that fails must not fail the call.
     const [answer] = await Promise.all([call(this.#ref), Promise.allSettled([this.#resolveAlias()])]);
     return answer;
   }
 
   /** Resolves to the job's id if it exists, because the alias could pass to another job before the next call. */
-  async #resolveAlias(lookUp = find): Promise<JobRef> {
-    const fields = { queue_name: this.queue, ...writeRef(this.#ref) };
-    const { state, item = {} } = await lookUp(this.#client.call.bind(this.#client), fields);
+  async #resolveAlias(options: { after_outbox?: true } = {}): Promise<JobRef> {
+    const fields = { queue_name: this.queue, ...writeRef(this.#ref), ...options };
+    const { state, item = {} } = await find(this.#client.call.bind(this.#client), fields);
     if (state === "gone") return this.#ref;
     if (item.kind !== this.#kind) {
       const problem = `the alias names a job of the kind '${item.kind ?? ""}', not '${this.#kind}'`;

@@ -19,6 +19,7 @@ import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.BiFunction;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
@@ -80,6 +81,7 @@ final class Dispatcher implements AutoCloseable {
       Call<Q, A> call, Time time, Q request, BiFunction<Q, Duration, Q> repeat) {
     boolean repeatable = isRepeatable(call, request);
     Deadline deadline = Deadline.after(clock, time.timeout());
+    AtomicReference<@Nullable Answer> lastBusy = new AtomicReference<>();
     return repeating(
         deadline,
         repeatable,
@@ -91,8 +93,21 @@ final class Dispatcher implements AutoCloseable {
           // On a busy machine, the back-off may have overrun and left too little time.
           Duration asked = remaining.compareTo(ATTEMPT_MIN) < 0 ? ATTEMPT_MIN : remaining;
           Q sent = first ? request : repeat.apply(request, asked);
-          return send(route, call, sent, remaining.plus(time.margin()));
+          Attempt<A> attempt = send(route, call, sent, remaining.plus(time.margin()));
+          if (attempt instanceof Failure<A> failure && waitsForOutbox(request)) {
+            // A node takes seconds to report a held outbox, so the last attempt usually times out.
+            Answer busy = lastBusy.getAndSet(failure.kind() == Kind.BUSY ? failure.answer() : null);
+            if (busy != null && failure.cause() instanceof TimeoutException) {
+              return new Failure<>(Kind.FINAL, busy, failure.outcome(), failure.cause());
+            }
+          }
+          return attempt;
         });
+  }
+
+  private static boolean waitsForOutbox(Message request) {
+    var field = request.getDescriptorForType().findFieldByName("afterOutbox");
+    return field != null && request.hasField(field);
   }
 
   private <Q extends Message, A extends Message> Attempt<A> send(

@@ -7,7 +7,7 @@ import io.querator.cli.shell.Output;
 import io.querator.client.Call;
 import io.querator.client.QueratorClient;
 import io.querator.client.QueratorException;
-import io.querator.client.release.AfterOutbox;
+import io.querator.client.RefusalCode;
 import java.time.Duration;
 import java.util.function.Function;
 
@@ -15,6 +15,8 @@ import java.util.function.Function;
 /// calls without waiting, so that the jobs in the queue stay accessible. Used by one thread.
 public final class AliasCalls {
   private static final Duration PATIENCE = Duration.ofSeconds(10);
+  private static final String MISSED =
+      "a job with this alias that is still in an outbox will be missed";
 
   private final QueratorClient client;
   private final Output output;
@@ -32,17 +34,20 @@ public final class AliasCalls {
     Duration timeout = client.settings().callTimeout();
     Duration patience = timeout.compareTo(PATIENCE) < 0 ? timeout : PATIENCE;
     try {
-      return AfterOutbox.call(true, after -> client.call(call, request.apply(after), patience));
+      return client.call(call, request.apply(true), patience);
     } catch (QueratorException e) {
-      // The client retries a 454 until its timeout, so the last attempt often has no response.
+      if (e.is(RefusalCode.TOO_OLD)) {
+        // Scripts for 0.5.0 keep their exit statuses during a rolling upgrade.
+        output.note("warning: a node is older than 0.6.0, so " + MISSED);
+        return client.call(call, request.apply(false), timeout);
+      }
       if (CommandFailure.of(e).status() != ExitStatus.TRY_AGAIN) {
         throw e;
       }
     }
     hasSkippedOutbox = true;
     output.note(
-        "warning: an outbox or a node is not ready, so a job with this alias that is still in an"
-            + " outbox will be missed; see querator doctor");
+        "warning: an outbox or a node is not ready, so " + MISSED + "; see querator doctor");
     return client.call(call, request.apply(false), timeout);
   }
 

@@ -20,7 +20,6 @@ import io.querator.client.message.StorageItem;
 import io.querator.client.message.StorageItemsFindRequest;
 import io.querator.client.message.StorageItemsRunRequest;
 import io.querator.client.message.StorageItemsRunResponse;
-import io.querator.client.release.AfterOutbox;
 import io.querator.client.work.JobHandle;
 import io.querator.client.work.Results;
 import io.querator.client.work.TaskRules;
@@ -226,16 +225,13 @@ public final class Job<R> implements JobHandle {
   private QueueItem lookUp() {
     try {
       QueueItem found =
-          AfterOutbox.call(
-              waitsForOutbox(name),
-              after ->
-                  client.waitFor(
-                      QueueWaitRequest.newBuilder()
-                          .setQueueName(queue)
-                          .setId(name.id())
-                          .setAlias(name.alias())
-                          .setAfterOutbox(after)
-                          .build()));
+          client.waitFor(
+              QueueWaitRequest.newBuilder()
+                  .setQueueName(queue)
+                  .setId(name.id())
+                  .setAlias(name.alias())
+                  .setAfterOutbox(waitsForOutbox(name))
+                  .build());
       checkKind(found);
       return found;
     } catch (QueratorException e) {
@@ -280,10 +276,12 @@ public final class Job<R> implements JobHandle {
       request.addIds(target.id());
     }
     QueueCancelResponse response =
-        AfterOutbox.call(
-            waitsForOutbox(target), after -> client.cancel(request.setAfterOutbox(after).build()));
-    return new CancelOutcome(
-        JobState.of(response.getItems(0).getState()), response.getSkippedQueuesList());
+        client.cancel(request.setAfterOutbox(waitsForOutbox(target)).build());
+    JobState state = JobState.of(response.getItems(0).getState());
+    if (state == JobState.GONE && !name.alias().isEmpty() && !rules.since06()) {
+      rules.refuse("a cancel by alias found no job, and did not look for it in an outbox", queue);
+    }
+    return new CancelOutcome(state, response.getSkippedQueuesList());
   }
 
   /// Sends a signal as JSON. The job need not be waiting for it yet. It must not have ended, unless
@@ -307,9 +305,7 @@ public final class Job<R> implements JobHandle {
             .setAlias(target.alias())
             .setName(signal)
             .setValue(json);
-    Checkpoint stored =
-        AfterOutbox.call(
-            waitsForOutbox(target), after -> client.signal(request.setAfterOutbox(after).build()));
+    Checkpoint stored = client.signal(request.setAfterOutbox(waitsForOutbox(target)).build());
     // After a lost response, the client's retry finds the value that its first attempt has stored.
     return new SignalOutcome(
         !stored.getTimedOut() && stored.getValue().equals(json), stored.getJobDead());

@@ -37,6 +37,11 @@ final class EarlierModeWarningsTest extends WorkflowFixture {
   }
 
   @Test
+  void aCancelByAliasFindsNoJob() {
+    assertCompletesWithWarning("in an outbox", _ -> tasks.jobByAlias(task, "missing").cancel());
+  }
+
+  @Test
   void aStepCatchesTheErrorOfAnInnerStep() {
     assertCompletesWithWarning(
         "the error of an inner step",
