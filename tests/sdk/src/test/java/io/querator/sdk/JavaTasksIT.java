@@ -4,8 +4,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.querator.client.QueratorClient;
+import io.querator.client.message.QueueExtendRequest;
+import io.querator.client.message.QueueLeaseRequest;
 import io.querator.client.message.QueuePart;
 import io.querator.client.message.QueueRedriveRequest;
+import io.querator.client.message.QueueRetryRequest;
 import io.querator.client.message.Schedule;
 import io.querator.client.message.SchedulesListRequest;
 import io.querator.client.message.StorageItemsRunRequest;
@@ -139,6 +142,32 @@ final class JavaTasksIT {
           .hasMessageContaining("cron");
       assertThatThrownBy(worker::await).hasMessageContaining("cron");
       assertThat(worker.health()).isEqualTo(WorkerHealth.STOPPING);
+    }
+  }
+
+  @Test
+  void aTasksOwnLimitReportsTheExpiredLease() {
+    Job<Integer> job = tasks.enqueue(echo, new Input(1));
+    var lease =
+        QueueLeaseRequest.newBuilder()
+            .setQueueName(job.queue())
+            .setClientId("c")
+            .setBatchSize(1)
+            .build();
+    var retry = QueueRetryRequest.newBuilder().setQueueName(job.queue());
+    retry.addItemsBuilder().setId(client.lease(lease).getItems(0).getId()).setError("first");
+    client.retry(retry.build());
+    client.extend(
+        QueueExtendRequest.newBuilder()
+            .setQueueName(job.queue())
+            .addIds(client.lease(lease).getItems(0).getId())
+            .setLeaseTimeout("1ms")
+            .setExact(true)
+            .build());
+
+    try (Worker _ = tasks.worker().handle(echo.maxAttempts(2), _ -> 0).build().start()) {
+      assertThatThrownBy(() -> job.result(Duration.ofMinutes(1)))
+          .hasMessageContaining("the lease ran out");
     }
   }
 
