@@ -127,6 +127,12 @@ def test_a_task_group_does_not_cancel_the_steps_beside_a_failed_one(attempts, ca
     assert "tried to continue" not in caplog.text
 
 
+def test_the_log_names_a_failed_step_that_has_no_attempts(caplog):
+    invoice = Effects().step("invoice", OSError())
+    simulated(lambda item: item.once("invoice", invoice), worker_options={"strict": "0.6"}).result()
+    assert any("error of a step" in line and "invoice" in line for line in caplog.messages)
+
+
 @needs_task_groups
 def test_a_task_group_can_wait_and_gather(world, caplog):
     async def handle(item):

@@ -241,6 +241,14 @@ nodeTest(
   },
 );
 
+nodeTest("the log names a failed step that has no attempts", async ({ client, newQueue, start }) => {
+  const [queue, logger] = [await newQueue({ keepMs: 600_000 }), recorder()];
+  start((item) => item.once("invoice", () => assert.fail("declined")), { queues: queue, strict, logger });
+  await client.produce(queue, 1);
+  await until(() => logger.find(/handler failed/).length > 0);
+  assert.equal(logger.find(/error of a step/)[0].step, "invoice");
+});
+
 nodeTest("child processes follow the worker's rules", async ({ client, newQueue, start }) => {
   const queue = await newQueue({ keepMs: 600_000, retryDelayMs: 1, maxAttempts: 1, deadQueue: "" });
   const [processes, logger] = [new URL("programs/strict-handlers.js", import.meta.url), recorder()];

@@ -112,6 +112,8 @@ class StepErrors(ErrorRule):
             )
         for each in self._failed[:_DIAGNOSES_MAX]:
             if not isinstance(each.error, GiveBack | RetryLater):
+                if not continued:
+                    warn_of(call.item, "the attempt ends with the error of a step", step=each.name)
                 record = _described(each) | ({"continued": True} if continued else {})
                 await call.within(each.call.round).write_diagnosis(
                     prefixed(ATTEMPTS_PREFIX, each.name), record

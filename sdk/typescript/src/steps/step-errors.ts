@@ -100,6 +100,8 @@ export class StepErrors implements ErrorRules {
           "to recover, give the step attempts and catch Reject",
         { step },
       );
+    } else {
+      for (const { call } of failed) links.warn("the attempt ends with the error of a step", { step: call.name });
     }
     await Promise.all(
       failed.map(({ call, error }) =>

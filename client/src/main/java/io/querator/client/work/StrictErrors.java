@@ -146,6 +146,9 @@ final class StrictErrors implements StepErrors {
             step);
       }
       if (Throwables.verdictIn(failure.error()).isEmpty()) {
+        if (!ignored) {
+          Log.aboutStep("the attempt ends with the error of a step", attempt, step);
+        }
         failedSteps.noteError(step, failure.error(), ignored);
       }
     }

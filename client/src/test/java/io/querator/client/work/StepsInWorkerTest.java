@@ -100,6 +100,20 @@ final class StepsInWorkerTest {
     }
   }
 
+  @Test
+  void logsTheNameOfAFailedStepThatHasNoAttempts() throws Exception {
+    var task = TaskQueue.named("q").keep(Duration.ofDays(1)).task("signup", Account.class);
+    Handler<Account> signup =
+        item -> item.once("bill", Integer.class, () -> 1 / (item.attempts() - 1));
+    try (FakeNode fake = new FakeNode();
+        Tasks tasks = Tasks.strict(fake.client(), Strictness.V0_6)) {
+      tasks.enqueue(task, new Account("ada"));
+
+      assertThat(logOf(() -> fake.run(tasks.worker().handleVoid(task, signup).build())))
+          .contains("error of a step", "step=\"bill\"");
+    }
+  }
+
   private static String logOf(Item.Action action) throws Exception {
     ByteArrayOutputStream log = new ByteArrayOutputStream();
     StreamHandler capture = new StreamHandler(log, new SimpleFormatter());
