@@ -5,15 +5,13 @@ import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Comparator;
 import java.util.HashMap;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.PriorityQueue;
-import java.util.Set;
 import java.util.SortedMap;
 import java.util.SortedSet;
 import java.util.TreeMap;
-import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /// A pure function that decides which node should own each partition.
@@ -39,49 +37,50 @@ final class Balancer {
   /// Returns the new owner of each partition that should move.
   ///
   /// @param eligible the nodes that may own partitions. If there are none, nothing moves
+  /// @param partitions read only if some node has to give up partitions
+  /// @param counts the counts of exactly these partitions
   static SortedMap<PartitionKey, NodeId> moves(
-      SortedSet<NodeId> eligible, Collection<? extends Placed> partitions) {
+      SortedSet<NodeId> eligible, Collection<? extends Placed> partitions, HomeCounts counts) {
     if (eligible.isEmpty()) {
       return new TreeMap<>();
     }
-    return new Plan(eligible, partitions).moves();
+    return new Plan(eligible, partitions, counts).moves();
   }
 
-  /// A node's partitions and its quota.
+  /// A node's partition count and its quota.
   private static final class Share {
     final NodeId node;
     final long hash;
-    final List<Placed> kept = new ArrayList<>();
+    final HomeCounts before;
 
-    /// The node's partition count for each queue that has partitions to be placed.
-    final Map<Long, Integer> ofQueue = new HashMap<>();
+    /// How many partitions of each queue the node gains or loses in this plan.
+    final Map<Long, Integer> gained = new HashMap<>();
 
+    int size;
     int quota;
 
-    Share(NodeId node) {
+    Share(NodeId node, HomeCounts before) {
       this.node = node;
+      this.before = before;
       hash = Hashes.of(node);
+      size = before.on(node);
     }
 
-    void take(Placed partition) {
-      kept.add(partition);
-      ofQueue.merge(partition.queue(), 1, Integer::sum);
-    }
-
-    void count(Set<Long> queues) {
-      for (Placed partition : kept) {
-        if (queues.contains(partition.queue())) {
-          ofQueue.merge(partition.queue(), 1, Integer::sum);
-        }
-      }
+    void count(Placed partition, int change) {
+      size += change;
+      gained.merge(partition.queue(), change, Integer::sum);
     }
 
     int ofQueue(Placed partition) {
-      return ofQueue.getOrDefault(partition.queue(), 0);
+      return before.ofQueueOn(partition.queue(), node) + gained.getOrDefault(partition.queue(), 0);
     }
 
     boolean hasRoom() {
-      return kept.size() < quota;
+      return size < quota;
+    }
+
+    boolean hasTooMany() {
+      return size > quota;
     }
   }
 
@@ -89,19 +88,26 @@ final class Balancer {
     private final List<Share> shares;
     private final List<Placed> homeless = new ArrayList<>();
 
-    Plan(SortedSet<NodeId> eligible, Collection<? extends Placed> partitions) {
-      Map<NodeId, Share> byNode = new LinkedHashMap<>();
-      eligible.forEach(node -> byNode.put(node, new Share(node)));
-      shares = new ArrayList<>(byNode.values());
-      for (Placed partition : partitions) {
-        Share home = partition.home() == null ? null : byNode.get(partition.home());
-        if (home == null) {
-          homeless.add(partition);
-        } else {
-          home.kept.add(partition);
+    Plan(SortedSet<NodeId> eligible, Collection<? extends Placed> partitions, HomeCounts counts) {
+      shares = eligible.stream().map(node -> new Share(node, counts)).toList();
+      giveQuotas(partitions.size());
+      if (eligible.containsAll(counts.nodes()) && shares.stream().noneMatch(Share::hasTooMany)) {
+        homeless.addAll(counts.homeless());
+      } else {
+        findHomeless(partitions);
+      }
+    }
+
+    /// Collects the partitions that have no eligible node, or that exceed their node's quota.
+    private void findHomeless(Collection<? extends Placed> partitions) {
+      Map<NodeId, List<Placed>> byNode = new HashMap<>();
+      shares.forEach(share -> byNode.put(share.node, new ArrayList<>(share.size)));
+      partitions.forEach(one -> byNode.getOrDefault(one.home(), homeless).add(one));
+      for (Share share : shares) {
+        if (share.hasTooMany()) {
+          giveUp(share, Objects.requireNonNull(byNode.get(share.node)));
         }
       }
-      giveQuotas(partitions.size());
     }
 
     /// Gives the remainder to the nodes that have the most partitions, which minimizes moves.
@@ -109,21 +115,18 @@ final class Balancer {
       int each = partitions / shares.size();
       int rest = partitions % shares.size();
       List<Share> most = new ArrayList<>(shares);
-      most.sort(Comparator.comparingInt((Share share) -> share.kept.size()).reversed());
+      most.sort(Comparator.comparingInt((Share share) -> share.size).reversed());
       for (int i = 0; i < most.size(); i++) {
         most.get(i).quota = i < rest ? each + 1 : each;
       }
     }
 
     SortedMap<PartitionKey, NodeId> moves() {
-      shares.forEach(this::giveUp);
       homeless.sort(Comparator.comparing(Placed::key));
-      Set<Long> queues = homeless.stream().map(Placed::queue).collect(Collectors.toSet());
-      shares.forEach(share -> share.count(queues));
       SortedMap<PartitionKey, NodeId> moves = new TreeMap<>();
       for (Placed partition : homeless) {
         Share best = best(partition);
-        best.take(partition);
+        best.count(partition, 1);
         moves.put(partition.key(), best.node);
       }
       return moves;
@@ -131,31 +134,26 @@ final class Balancer {
 
     /// Removes partitions until the node meets its quota. Each step takes the lowest-scoring
     /// partition of the queue that has the most partitions on the node.
-    private void giveUp(Share share) {
-      if (share.kept.size() <= share.quota) {
-        return;
-      }
+    private void giveUp(Share share, List<Placed> owned) {
       PriorityQueue<List<Placed>> queues =
           new PriorityQueue<>(
               Comparator.comparingInt((List<Placed> queue) -> -queue.size())
                   .thenComparingLong(queue -> score(share, queue.getLast())));
-      queues.addAll(byQueue(share));
-      int more = share.kept.size() - share.quota;
-      for (int i = 0; i < more; i++) {
+      queues.addAll(byQueue(share, owned));
+      while (share.hasTooMany()) {
         List<Placed> most = queues.remove();
+        share.count(most.getLast(), -1);
         homeless.add(most.removeLast());
         if (!most.isEmpty()) {
           queues.add(most);
         }
       }
-      share.kept.clear();
-      queues.forEach(share.kept::addAll);
     }
 
     /// The partitions of each queue, the highest score first.
-    private static Collection<List<Placed>> byQueue(Share share) {
-      Map<Long, List<Placed>> queues = HashMap.newHashMap(share.kept.size());
-      for (Placed partition : share.kept) {
+    private static Collection<List<Placed>> byQueue(Share share, List<Placed> owned) {
+      Map<Long, List<Placed>> queues = HashMap.newHashMap(owned.size());
+      for (Placed partition : owned) {
         queues.computeIfAbsent(partition.queue(), _ -> new ArrayList<>(1)).add(partition);
       }
       Comparator<Placed> highestFirst =

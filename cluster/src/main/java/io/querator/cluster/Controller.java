@@ -5,7 +5,6 @@ import io.querator.cluster.OwnershipCommand.Evict;
 import io.querator.cluster.OwnershipCommand.PartitionDefinition;
 import io.querator.cluster.OwnershipCommand.Tick;
 import io.querator.storage.PartitionKey;
-import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -187,21 +186,23 @@ public final class Controller {
   /// already match.
   public static Optional<Define> define(
       OwnershipView view, Collection<PartitionDefinition> partitions) {
-    Set<PartitionKey> known = new HashSet<>();
-    view.partitions().forEach(partition -> known.add(partition.key()));
-    List<PartitionDefinition> added = new ArrayList<>();
+    return define(view, partitions, view.partitions().stream().map(Ownership::key).toList());
+  }
+
+  /// Like [#define(OwnershipView, Collection)], for a part of the catalogue.
+  ///
+  /// @param removable the keys to remove from the table unless they are among `partitions`
+  public static Optional<Define> define(
+      OwnershipView view,
+      Collection<PartitionDefinition> partitions,
+      Collection<PartitionKey> removable) {
+    OwnershipList table = view.partitions();
     Set<PartitionKey> wanted = new HashSet<>();
-    for (PartitionDefinition partition : partitions) {
-      wanted.add(partition.key());
-      if (!known.contains(partition.key())) {
-        added.add(partition);
-      }
-    }
+    partitions.forEach(partition -> wanted.add(partition.key()));
+    List<PartitionDefinition> added =
+        partitions.stream().filter(partition -> table.find(partition.key()) == null).toList();
     List<PartitionKey> removed =
-        view.partitions().stream()
-            .map(Ownership::key)
-            .filter(key -> !wanted.contains(key))
-            .toList();
+        removable.stream().filter(key -> !wanted.contains(key) && table.find(key) != null).toList();
     return added.isEmpty() && removed.isEmpty()
         ? Optional.empty()
         : Optional.of(new Define(added, removed));

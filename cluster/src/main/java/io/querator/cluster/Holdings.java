@@ -7,6 +7,7 @@ import io.querator.cluster.Renewal.Report;
 import io.querator.storage.PartitionKey;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
@@ -38,6 +39,9 @@ public final class Holdings {
 
   /// The entries of the last view that are assigned to this process.
   private final Map<PartitionKey, Ownership> mine = new HashMap<>();
+
+  /// The partitions of [#held] that are in [Phase#OPENING].
+  private final Map<PartitionKey, Decision> opening = new LinkedHashMap<>();
 
   public Holdings(NodeId node, UUID incarnation) {
     this.node = node;
@@ -162,8 +166,10 @@ public final class Holdings {
 
   private void begin(Step step) {
     switch (step) {
-      case Step.Open(var key, var decision, _) ->
-          held.put(key, new Held(decision, Phase.OPENING, 0));
+      case Step.Open(var key, var decision, _) -> {
+        held.put(key, new Held(decision, Phase.OPENING, 0));
+        opening.put(key, decision);
+      }
       case Step.Close(var key) -> held.computeIfPresent(key, (_, has) -> has.in(Phase.CLOSING));
     }
   }
@@ -193,6 +199,7 @@ public final class Holdings {
     if (has == null || has.phase() != Phase.OPENING || !has.decision().equals(by)) {
       return List.of();
     }
+    opening.remove(key);
     held.put(key, new Held(by, Phase.OPEN, epoch));
     report(key, by.version(), epoch, Fate.OPENED);
     return next(key);
@@ -233,6 +240,7 @@ public final class Holdings {
     if (has == null || has.phase() == Phase.CLOSING || !has.decision().equals(by)) {
       return false;
     }
+    opening.remove(key);
     held.put(key, has.in(Phase.CLOSING));
     return true;
   }
@@ -248,18 +256,17 @@ public final class Holdings {
   /// them as [#lost] without waiting for the attempts to finish.
   public Map<PartitionKey, Decision> reassigned() {
     Map<PartitionKey, Decision> reassigned = new HashMap<>();
-    held.forEach((key, has) -> {
+    opening.forEach((key, by) -> {
       Ownership partition = mine.get(key);
-      boolean last =
-          partition != null && has.decision().equals(new Decision(generation, partition.version()));
-      if (has.phase() == Phase.OPENING && !last) {
-        reassigned.put(key, has.decision());
+      if (partition == null || !by.equals(new Decision(generation, partition.version()))) {
+        reassigned.put(key, by);
       }
     });
     return reassigned;
   }
 
   private List<Step> released(PartitionKey key, Held has, long epoch) {
+    opening.remove(key);
     held.remove(key);
     report(key, has.version(), epoch, Fate.RELEASED);
     return next(key);

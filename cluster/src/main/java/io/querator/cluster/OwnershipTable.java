@@ -86,6 +86,9 @@ public final class OwnershipTable {
   /// How many of [#partitions] are [State#SERVING].
   private int serving;
 
+  /// Derived from [#partitions].
+  private final HomeCounts homes = new HomeCounts();
+
   /// The partitions of the last view. Not part of the state.
   private OwnershipList listed = OwnershipList.EMPTY;
 
@@ -295,6 +298,12 @@ public final class OwnershipTable {
   private void replaced(PartitionKey key, @Nullable Ownership before, @Nullable Ownership after) {
     releasing += (isReleasing(after) ? 1 : 0) - (isReleasing(before) ? 1 : 0);
     serving += (isServing(after) ? 1 : 0) - (isServing(before) ? 1 : 0);
+    if (before != null) {
+      homes.remove(before);
+    }
+    if (after != null) {
+      homes.add(after);
+    }
     unlisted.add(key);
     touched = true;
     // A plan depends on where the partitions belong, but not on their states.
@@ -331,7 +340,7 @@ public final class OwnershipTable {
       return;
     }
     if (outdated) {
-      plan = Balancer.moves(eligible, partitions.values());
+      plan = Balancer.moves(eligible, partitions.values(), homes);
     }
     changed = false;
     boolean heldBack = false;

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.querator.storage.PartitionKey;
 import java.lang.management.ManagementFactory;
 import java.lang.management.ThreadMXBean;
+import java.util.AbstractList;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.HashMap;
@@ -65,10 +66,21 @@ class BalancerTest {
     return partitions;
   }
 
+  private static HomeCounts counts(List<Placed> partitions) {
+    HomeCounts counts = new HomeCounts();
+    partitions.forEach(counts::add);
+    return counts;
+  }
+
+  private static SortedMap<PartitionKey, NodeId> moves(
+      SortedSet<NodeId> nodes, List<Placed> partitions) {
+    return Balancer.moves(nodes, partitions, counts(partitions));
+  }
+
   /// Who owns what once all moves are made.
   private static SortedMap<PartitionKey, NodeId> plan(
       SortedSet<NodeId> nodes, List<Placed> partitions) {
-    SortedMap<PartitionKey, NodeId> moves = Balancer.moves(nodes, partitions);
+    SortedMap<PartitionKey, NodeId> moves = moves(nodes, partitions);
     SortedMap<PartitionKey, NodeId> plan = new TreeMap<>();
     for (Placed placed : partitions) {
       NodeId to = moves.get(placed.key());
@@ -209,8 +221,8 @@ class BalancerTest {
     List<Long> millis = new ArrayList<>();
     for (int i = 0; i < 60; i++) {
       long start = threads.getCurrentThreadCpuTime();
-      assertThat(Balancer.moves(nodes, placed)).hasSize(10_000 / 50);
-      assertThat(Balancer.moves(nodes, fresh)).hasSize(10_000);
+      assertThat(moves(nodes, placed)).hasSize(10_000 / 50);
+      assertThat(moves(nodes, fresh)).hasSize(10_000);
       millis.add((threads.getCurrentThreadCpuTime() - start) / 1_000_000);
     }
     List<Long> warm = millis.subList(20, 60).stream().sorted().toList();
@@ -224,5 +236,30 @@ class BalancerTest {
     var partition = new Placed(new PartitionKey(1), 1, new NodeId("gone"));
 
     assertThat(plan(new TreeSet<>(), List.of(partition))).isEmpty();
+  }
+
+  @Test
+  void placesANewPartitionWithoutReadingTheOthers() {
+    List<NodeId> nodes = List.of(new NodeId("a"), new NodeId("b"));
+    List<Placed> partitions = new ArrayList<>();
+    for (int i = 1; i < 1_000; i++) {
+      partitions.add(new Placed(new PartitionKey(i), i, nodes.get(i % 2)));
+    }
+    partitions.add(new Placed(new PartitionKey(1_000), 1_000, null));
+    List<Placed> unreadable =
+        new AbstractList<>() {
+          @Override
+          public Placed get(int index) {
+            throw new AssertionError("read partition " + index);
+          }
+
+          @Override
+          public int size() {
+            return partitions.size();
+          }
+        };
+
+    assertThat(Balancer.moves(new TreeSet<>(nodes), unreadable, counts(partitions)))
+        .isEqualTo(Map.of(new PartitionKey(1_000), nodes.getFirst()));
   }
 }

@@ -17,6 +17,7 @@ import io.querator.cluster.link.ControlPlane;
 import io.querator.cluster.link.PeerException;
 import io.querator.cluster.link.PeerException.Kind;
 import io.querator.cluster.link.PeerLink;
+import io.querator.storage.PartitionKey;
 import io.querator.storage.alarm.LimitedWait;
 import java.time.Duration;
 import java.util.HashSet;
@@ -259,11 +260,11 @@ public final class ClusterMember implements AutoCloseable {
     renewals.holds(reports, news);
   }
 
-  /// Signals that partitions may have been created or deleted.
-  public void catalogueChanged() {
+  /// Signals that these partitions may have been created or deleted.
+  public void catalogueChanged(List<PartitionKey> keys) {
     Leadership leading = leadership;
     if (leading != null) {
-      leading.catalogueChanged();
+      leading.catalogueChanged(keys);
     }
   }
 

@@ -13,7 +13,10 @@ import io.querator.cluster.RenewalCall;
 import io.querator.cluster.RenewalCall.Answer;
 import io.querator.cluster.atomix.RaftGroup;
 import io.querator.cluster.link.ControlPlane;
+import io.querator.storage.PartitionKey;
 import java.util.Collection;
+import java.util.HashSet;
+import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
@@ -23,6 +26,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.locks.Condition;
 import java.util.concurrent.locks.LockSupport;
@@ -60,14 +64,21 @@ final class Leadership implements AutoCloseable {
   private final Set<NodeId> probed = ConcurrentHashMap.newKeySet();
   private final AtomicLong terms = new AtomicLong();
 
+  /// Whether a command has had an unknown outcome since the last step.
+  private final AtomicBoolean timedOut = new AtomicBoolean();
+
   /// Not null while this node leads. Guarded by the lock.
   private @Nullable Controller controller;
 
-  /// Whether the catalogue has changed since the last step. Guarded by the lock.
-  private boolean catalogueChanged;
+  /// The partitions that were created or deleted since the last step, while this node leads.
+  /// Guarded by the lock.
+  private Set<PartitionKey> catalogueChanges = new HashSet<>();
 
-  /// Whether the partitions of the catalogue and the table may differ. Owned by the control thread.
-  private boolean defining;
+  /// The partitions in which the catalogue and the table may differ. Owned by the control thread.
+  private Set<PartitionKey> unsettled = new HashSet<>();
+
+  /// Whether they may differ in any partition. Owned by the control thread.
+  private boolean allUnsettled;
 
   private volatile boolean closed;
 
@@ -133,12 +144,14 @@ final class Leadership implements AutoCloseable {
     }
   }
 
-  /// Signals that partitions may have been created or deleted.
-  void catalogueChanged() {
+  /// Signals that these partitions may have been created or deleted.
+  void catalogueChanged(List<PartitionKey> keys) {
     lock.lock();
     try {
-      catalogueChanged = true;
-      heard.signal();
+      if (controller != null) {
+        catalogueChanges.addAll(keys);
+        heard.signal();
+      }
     } finally {
       lock.unlock();
     }
@@ -183,12 +196,12 @@ final class Leadership implements AutoCloseable {
     } finally {
       lock.unlock();
     }
-    defining = true;
+    allUnsettled = true;
     CompletableFuture<?> catalogue = host.refreshCatalogue();
     try {
       boolean goesOn = true;
       while (goesOn && !closed && group.leads()) {
-        goesOn = step(catalogue);
+        goesOn = step(id, catalogue);
       }
     } finally {
       lock.lock();
@@ -203,7 +216,7 @@ final class Leadership implements AutoCloseable {
   }
 
   /// @return false if this node does not lead any more
-  private boolean step(CompletableFuture<?> catalogue) {
+  private boolean step(UUID id, CompletableFuture<?> catalogue) {
     if (!submit(nextTick())) {
       return false;
     }
@@ -211,22 +224,41 @@ final class Leadership implements AutoCloseable {
     if (view.generation() == 0) {
       return beginGeneration();
     }
-    if (defining && catalogue.isDone() && !define(view)) {
+    // If the view may lack commands that are still to be applied, the next step compares again.
+    boolean behind = timedOut.getAndSet(false) || !id.equals(view.controller());
+    if (isDefining() && catalogue.isDone() && !define(view)) {
       return false;
     }
+    allUnsettled |= behind;
     probe(view);
     return true;
   }
 
   /// @return false if this node does not lead any more
   private boolean define(OwnershipView view) {
-    Optional<Collection<PartitionDefinition>> partitions = host.partitions();
-    Optional<Define> define = partitions.flatMap(all -> Controller.define(view, all));
-    if (define.isPresent()) {
-      return submit(define.get());
+    Optional<Define> define;
+    if (allUnsettled) {
+      Optional<Collection<PartitionDefinition>> all = host.partitions();
+      if (all.isEmpty()) {
+        return true;
+      }
+      define = Controller.define(view, all.get());
+    } else {
+      define = Controller.define(view, host.partitionsAmong(unsettled), unsettled);
     }
-    defining = partitions.isEmpty();
-    return true;
+    allUnsettled = false;
+    unsettled = new HashSet<>();
+    if (define.isEmpty()) {
+      return true;
+    }
+    // The next step checks that the command has been applied.
+    define.get().added().forEach(partition -> unsettled.add(partition.key()));
+    unsettled.addAll(define.get().removed());
+    return submit(define.get());
+  }
+
+  private boolean isDefining() {
+    return allUnsettled || !unsettled.isEmpty();
   }
 
   private OwnershipCommand nextTick() {
@@ -234,13 +266,13 @@ final class Leadership implements AutoCloseable {
     try {
       Controller leading = leading();
       long wait = waitNanos(leading);
-      while (wait > 0 && !catalogueChanged && !closed && group.leads()) {
+      while (wait > 0 && catalogueChanges.isEmpty() && !closed && group.leads()) {
         // A heartbeat with reports can bring the next tick forward.
         heard.awaitNanos(wait);
         wait = waitNanos(leading);
       }
-      defining |= catalogueChanged;
-      catalogueChanged = false;
+      unsettled.addAll(catalogueChanges);
+      catalogueChanges = new HashSet<>();
       return leading.tick(System.nanoTime());
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
@@ -256,7 +288,7 @@ final class Leadership implements AutoCloseable {
   }
 
   private long waitNanos(Controller leading) {
-    leading.follow(group.view(), group.isAtRest() && !defining);
+    leading.follow(group.view(), group.isAtRest() && !isDefining());
     return leading.waitNanos(System.nanoTime());
   }
 
@@ -279,6 +311,7 @@ final class Leadership implements AutoCloseable {
       done.get().get(COMMIT_MILLIS, TimeUnit.MILLISECONDS);
       return true;
     } catch (ExecutionException | TimeoutException e) {
+      timedOut.set(true);
       boolean leads = !closed && group.leads();
       // Losing a pending command is expected when the node steps down or shuts down.
       log.atLevel(leads ? Level.WARN : Level.DEBUG)
@@ -339,7 +372,6 @@ final class Leadership implements AutoCloseable {
   public void close() {
     closed = true;
     changed();
-    catalogueChanged();
     elected();
   }
 }

@@ -2,9 +2,11 @@ package io.querator.cluster.member;
 
 import io.querator.cluster.OwnershipCommand.PartitionDefinition;
 import io.querator.cluster.OwnershipView;
+import io.querator.storage.PartitionKey;
 import java.util.Collection;
 import java.util.Optional;
 import java.util.OptionalLong;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 
 /// The part of a node that opens and closes partitions and knows which partitions exist.
@@ -34,4 +36,7 @@ public interface OwnershipHost {
   ///
   /// @return empty if the catalogue has not been read yet
   Optional<Collection<PartitionDefinition>> partitions();
+
+  /// Returns those of [#partitions] that have one of these keys, without going through the others.
+  Collection<PartitionDefinition> partitionsAmong(Set<PartitionKey> keys);
 }

@@ -35,8 +35,10 @@ import java.util.TreeMap;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.CopyOnWriteArraySet;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
@@ -55,6 +57,10 @@ class ClusterMemberIT {
   private final Map<NodeId, Path> directories = new TreeMap<>();
   private final Map<NodeId, ClusterMember> members = new ConcurrentHashMap<>();
   private final Map<NodeId, TestHost> hosts = new ConcurrentHashMap<>();
+  private final Set<PartitionKey> catalogue =
+      new CopyOnWriteArraySet<>(
+          IntStream.rangeClosed(1, PARTITIONS).mapToObj(PartitionKey::new).toList());
+  private final AtomicInteger fullReads = new AtomicInteger();
   private final Database database = new Database();
 
   /// The kinds of the answers to heartbeats that have been sent between members.
@@ -154,10 +160,16 @@ class ClusterMemberIT {
 
     @Override
     public Optional<Collection<PartitionDefinition>> partitions() {
-      return Optional.of(
-          IntStream.rangeClosed(1, PARTITIONS)
-              .mapToObj(i -> new PartitionDefinition(new PartitionKey(i), i % 3))
-              .toList());
+      fullReads.incrementAndGet();
+      return Optional.of(partitionsAmong(catalogue));
+    }
+
+    @Override
+    public Collection<PartitionDefinition> partitionsAmong(Set<PartitionKey> keys) {
+      return keys.stream()
+          .filter(catalogue::contains)
+          .map(key -> new PartitionDefinition(key, key.bits() % 3))
+          .toList();
     }
 
     @Override
@@ -276,6 +288,25 @@ class ClusterMemberIT {
 
     awaitServedBy(members.keySet());
     assertThat(view().members()).extracting(Member::id).doesNotContain(dead);
+  }
+
+  @Test
+  void replacesPartitionsWithoutReadingTheWholeCatalogueEachTime() {
+    int before = fullReads.get();
+
+    for (int i = 1; i <= PARTITIONS; i++) {
+      PartitionKey removed = new PartitionKey(i);
+      PartitionKey added = new PartitionKey(PARTITIONS + i);
+      catalogue.remove(removed);
+      catalogue.add(added);
+      members.values().forEach(member -> member.catalogueChanged(List.of(removed, added)));
+      await().atMost(PATIENCE).until(() -> view().partitions().find(added) != null);
+    }
+
+    awaitServedBy(SEEDS);
+    assertThat(view().partitions()).extracting(Ownership::key).hasSameElementsAs(catalogue);
+    // On a busy machine, an election or a slow write can cause a full read.
+    assertThat(fullReads.get() - before).isLessThan(PARTITIONS);
   }
 
   @Test

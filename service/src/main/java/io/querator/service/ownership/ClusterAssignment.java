@@ -40,17 +40,20 @@ import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Set;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -80,6 +83,10 @@ public final class ClusterAssignment implements OwnershipHost {
   /// Fewer entries than this cause no wait.
   private static final int REPORT_GAP_ENTRIES_MIN = 100;
 
+  /// A new partition's assignment can overtake the announcement of its queue. The node waits this
+  /// long for the announcement before it checks all queues.
+  private static final Duration ANNOUNCEMENT_WAIT = Duration.ofMillis(250);
+
   private static final Duration EPOCH_CHECK = Duration.ofSeconds(1);
   private static final Logger log = LoggerFactory.getLogger(ClusterAssignment.class);
 
@@ -92,7 +99,7 @@ public final class ClusterAssignment implements OwnershipHost {
   private final StorageHeartbeats heartbeats;
   private final Queues queues;
   private final Supplier<CompletableFuture<?>> refresh;
-  private final Map<PartitionKey, QueuePartition> known = new HashMap<>();
+  private final Map<PartitionKey, QueuePartition> known = new ConcurrentHashMap<>();
   private final Holdings holdings;
 
   /// The latest view, until the [ServiceThread] has processed it.
@@ -166,7 +173,7 @@ public final class ClusterAssignment implements OwnershipHost {
       }
     }
     opener.open(open);
-    member().catalogueChanged();
+    member().catalogueChanged(partitions.stream().map(one -> one.slot().key()).toList());
   }
 
   /// Forgets partitions that no longer belong to a queue. The caller has already closed them.
@@ -178,7 +185,7 @@ public final class ClusterAssignment implements OwnershipHost {
         act(holdings.closed(slot.key()));
       }
     }
-    member().catalogueChanged();
+    member().catalogueChanged(partitions.stream().map(PartitionSlot::key).toList());
   }
 
   // Changes in the ownership table
@@ -206,13 +213,13 @@ public final class ClusterAssignment implements OwnershipHost {
   /// Opens and closes partitions as `steps` say, and reports the new state to the cluster.
   private void act(List<Step> steps) {
     List<QueuePartition> open = new ArrayList<>();
-    boolean unknown = false;
+    List<PartitionKey> unknown = new ArrayList<>();
     for (Step step : steps) {
       switch (step) {
         case Step.Open(var key, _, var seen) -> {
           QueuePartition one = known.get(key);
           if (one == null) {
-            unknown = true;
+            unknown.add(key);
           } else {
             one.slot().noteEpoch(new Epoch(seen));
             one.slot().reopening();
@@ -224,7 +231,13 @@ public final class ClusterAssignment implements OwnershipHost {
     }
     opener.open(open);
     scheduleReport();
-    if (unknown) {
+    if (!unknown.isEmpty()) {
+      thread.runAfter(ANNOUNCEMENT_WAIT, () -> refreshIfUnknown(unknown));
+    }
+  }
+
+  private void refreshIfUnknown(List<PartitionKey> keys) {
+    if (!known.keySet().containsAll(keys)) {
       refresh.get().thenRun(() -> log.atDebug().log("reloaded queues to find unknown partitions"));
     }
   }
@@ -424,17 +437,30 @@ public final class ClusterAssignment implements OwnershipHost {
     if (!queues.isLoaded()) {
       return Optional.empty();
     }
-    List<PartitionDefinition> definitions = new ArrayList<>();
-    for (ServedQueue queue : queues.all()) {
-      List<PartitionRecord> records = queue.record().partitions();
-      long first =
-          records.stream()
-              .min(Comparator.comparingInt(PartitionRecord::index))
-              .map(record -> record.key().bits())
-              .orElse(0L);
-      records.forEach(record -> definitions.add(new PartitionDefinition(record.key(), first)));
-    }
-    return Optional.of(definitions);
+    return Optional.of(queues.all().stream().flatMap(ClusterAssignment::definitions).toList());
+  }
+
+  @Override
+  public Collection<PartitionDefinition> partitionsAmong(Set<PartitionKey> keys) {
+    return keys.stream()
+        .map(known::get)
+        .filter(Objects::nonNull)
+        .map(one -> queues.find(one.queue().name()))
+        .filter(Objects::nonNull)
+        .distinct()
+        .flatMap(ClusterAssignment::definitions)
+        .filter(definition -> keys.contains(definition.key()))
+        .toList();
+  }
+
+  private static Stream<PartitionDefinition> definitions(ServedQueue queue) {
+    List<PartitionRecord> records = queue.record().partitions();
+    long first =
+        records.stream()
+            .min(Comparator.comparingInt(PartitionRecord::index))
+            .map(record -> record.key().bits())
+            .orElse(0L);
+    return records.stream().map(record -> new PartitionDefinition(record.key(), first));
   }
 
   // Detecting that an idle partition was taken over
