@@ -148,6 +148,13 @@ public record QueueLookup(NodeService service) {
     return queue;
   }
 
+  /// Like [#known], for a valid name that the call may go on to create. Such a name is usually new,
+  /// which one read can confirm, whereas [#known] would read the versions of all queues.
+  public @Nullable ServedQueue knownUnlessNew(String name) {
+    boolean unknown = queues().isLoaded() && queues().find(name) == null;
+    return unknown && service.isAbsent(name, CATALOGUE) ? null : known(name);
+  }
+
   /// @throws ReplyException if this node has not read the catalogue yet
   public void checkLoaded() {
     if (!queues().isLoaded()) {

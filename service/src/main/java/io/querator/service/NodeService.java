@@ -404,6 +404,12 @@ public final class NodeService implements AutoCloseable {
     }
   }
 
+  /// Returns whether the catalogue confirms within `timeout` that it has no such queue. Unlike
+  /// [#catchUp(Duration)], each call makes a read of its own, but only of that name.
+  public boolean isAbsent(String queue, Duration timeout) {
+    return follower.isAbsent(queue, timeout);
+  }
+
   // Messages from other nodes
 
   /// Registers a lease request that waits on `node`, and returns whether it may wait. A client may

@@ -119,4 +119,30 @@ class LookUpTest {
     catalogue.afterVersions(() -> {});
     futures.forEach(CompletableFuture::join);
   }
+
+  @Test
+  void confirmsANewNameWithOneReadAndNoCheckOfAllQueues() {
+    catalogue.afterVersions(() -> {
+      throw new StorageException.Unavailable("the versions cannot be read", null);
+    });
+    AtomicInteger reads = new AtomicInteger();
+    catalogue.beforeReading(reads::incrementAndGet);
+
+    assertThat(service.node.isAbsent("new", Duration.ofMinutes(1))).isTrue();
+    assertThat(reads).hasValue(1);
+    assertThat(service.node.isAbsent(other.queue(1).name(), Duration.ofMinutes(1))).isFalse();
+  }
+
+  @Test
+  void confirmsNoNameWhileTheCatalogueFailsOrHangs() {
+    catalogue.beforeReading(() -> {
+      throw new StorageException.Unavailable("down", null);
+    });
+    assertThat(service.node.isAbsent("new", Duration.ofMinutes(1))).isFalse();
+
+    CompletableFuture<Boolean> released = new CompletableFuture<>();
+    catalogue.beforeReading(released::join);
+    assertThat(service.node.isAbsent("new", Duration.ofMillis(1))).isFalse();
+    released.complete(true);
+  }
 }

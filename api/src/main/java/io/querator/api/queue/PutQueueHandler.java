@@ -15,7 +15,6 @@ import io.querator.client.message.QueueInfo;
 import io.querator.client.message.QueuesPutRequest;
 import io.querator.client.message.QueuesPutResponse;
 import io.querator.service.NodeService;
-import io.querator.service.ServedQueue;
 import io.querator.service.catalog.DefinitionResult;
 import io.querator.storage.catalog.QueueDefinition;
 import io.querator.storage.catalog.QueueRecord;
@@ -55,7 +54,8 @@ final class PutQueueHandler implements CallHandler<QueuesPutRequest, QueuesPutRe
     String name = request.getQueueName();
     CallAccess access = context.access();
     checkRequest(fresh, access);
-    if (queues.known(name) == null && creating.run(name, () -> create(request, fresh, access))) {
+    if (queues.knownUnlessNew(name) == null
+        && creating.run(name, () -> create(request, fresh, access))) {
       return QueueDeclaration.CREATED;
     }
     // This also loads a queue that another node has just created, so that it can be used on this
@@ -136,8 +136,9 @@ final class PutQueueHandler implements CallHandler<QueuesPutRequest, QueuesPutRe
     if (service.queues().find(name) != null) {
       return false;
     }
-    ServedQueue dead = service.queues().find(queue.getDeadQueue());
-    String namespace = checkNew(request, dead == null ? null : dead.record(), access);
+    boolean byDefault = !request.hasDeadQueue() && !queue.getDeadQueue().isEmpty();
+    String namespace =
+        checkNew(request, byDefault ? checks.known(queue.getDeadQueue()) : null, access);
     boolean missing = checks.isDeadQueueMissing(queue, namespace, "", access);
     QueueDefinition definition = creates.definition(queue, access);
     creates.quotas().checkQueues(namespace, missing ? 2 : 1);
@@ -155,7 +156,7 @@ final class PutQueueHandler implements CallHandler<QueuesPutRequest, QueuesPutRe
 
   /// Checks the name and the namespace of a new queue, and returns the namespace.
   ///
-  /// @param dead its dead-letter queue, if that exists
+  /// @param dead its default dead-letter queue, if that exists
   private String checkNew(QueuesPutRequest request, @Nullable QueueRecord dead, CallAccess access) {
     String namespace = Namespaces.orDefault(request.getNamespace());
     access.checkChosen(namespace, request.getQueueName());

@@ -171,7 +171,7 @@ public record QueueChecks(NodeService service) {
 
   /// Returns the stored queue, even if another node has just created it, or null.
   @Nullable QueueRecord known(String name) {
-    ServedQueue queue = new QueueLookup(service).known(name);
+    ServedQueue queue = new QueueLookup(service).knownUnlessNew(name);
     return queue == null ? null : queue.record();
   }
 

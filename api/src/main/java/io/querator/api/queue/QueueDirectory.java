@@ -74,7 +74,7 @@ public final class QueueDirectory {
   /// Returns the queue if it exists and the caller has any permission for it.
   public Optional<QueueRecord> findIfShown(String name, CallAccess access) {
     Caller caller = access.checkedElsewhere();
-    return Optional.ofNullable(couldUse(caller, name) ? queues.known(name) : null)
+    return Optional.ofNullable(couldUse(caller, name) ? queues.knownUnlessNew(name) : null)
         .map(ServedQueue::record)
         .filter(queue -> isShown(caller, queue));
   }

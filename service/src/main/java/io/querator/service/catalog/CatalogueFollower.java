@@ -25,6 +25,8 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
+import java.util.concurrent.Semaphore;
+import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
@@ -50,6 +52,10 @@ import org.slf4j.LoggerFactory;
 public final class CatalogueFollower {
   private static final Duration CATCH_UP_PAUSE = Duration.ofMillis(20);
   private static final Duration FAILURE_LOG = Duration.ofSeconds(10);
+
+  /// The reads of [#isAbsent] share a few connections with takeovers, and must leave some free.
+  private static final int NAME_READS_MAX = 2;
+
   private static final Logger log = LoggerFactory.getLogger(CatalogueFollower.class);
 
   private final ServiceThread thread;
@@ -65,6 +71,7 @@ public final class CatalogueFollower {
 
   private final SharedRead checks;
   private final SharedRead catchUps;
+  private final Semaphore nameReads = new Semaphore(NAME_READS_MAX, true);
 
   /// The queues that a version check has found outdated, and whose definitions are being read.
   private final Map<String, Reload> outdated = new HashMap<>();
@@ -252,6 +259,35 @@ public final class CatalogueFollower {
   }
 
   // Single queues
+
+  /// Looks for one name in the catalogue, which costs the same for any number of queues.
+  ///
+  /// @return false if the queue exists, or if that cannot be determined within `timeout`
+  public boolean isAbsent(String queue, Duration timeout) {
+    return CompletableFuture.supplyAsync(
+            () -> readsAsAbsent(queue, timeout), thread::runInBackground)
+        .completeOnTimeout(false, timeout.toNanos(), TimeUnit.NANOSECONDS)
+        .join();
+  }
+
+  private boolean readsAsAbsent(String queue, Duration timeout) {
+    try {
+      if (!nameReads.tryAcquire(timeout.toNanos(), TimeUnit.NANOSECONDS)) {
+        return false;
+      }
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+      return false;
+    }
+    try {
+      return catalogue.queue(queue).isEmpty();
+    } catch (StorageException e) {
+      thread.run(() -> failed(e));
+      return false;
+    } finally {
+      nameReads.release();
+    }
+  }
 
   /// A queue whose definition has to be reloaded.
   ///
