@@ -6,6 +6,7 @@ import io.querator.service.catalog.DamagedDefinitions;
 import io.querator.storage.catalog.PartitionRecord;
 import io.querator.storage.catalog.QueueRecord;
 import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Collection;
 import java.util.Comparator;
@@ -13,6 +14,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentMap;
 import java.util.concurrent.ConcurrentSkipListMap;
@@ -42,6 +44,15 @@ public final class Queues {
 
   /// The records that those two maps reflect, by name. Owned by the service thread.
   private final Map<String, QueueRecord> indexed = new HashMap<>();
+
+  private record Selection(Predicate<ServedQueue> includes, Map<String, ServedQueue> queues) {
+    void follow(ServedQueue queue) {
+      queues.compute(queue.name(), (_, _) -> includes.test(queue) ? queue : null);
+    }
+  }
+
+  /// Owned by the service thread.
+  private final List<Selection> selections = new ArrayList<>();
 
   private final AtomicLong removals = new AtomicLong();
   private final DamagedDefinitions damaged = new DamagedDefinitions();
@@ -136,10 +147,21 @@ public final class Queues {
     loaded = true;
   }
 
+  /// Returns a live view of some queues, sorted by name. Only the service thread may read it.
+  ///
+  /// @param includes asked whenever a queue's record changes, so it must depend on nothing else
+  public Collection<ServedQueue> select(Predicate<ServedQueue> includes) {
+    Selection selection = new Selection(includes, new TreeMap<>(BY_NAME));
+    all().forEach(selection::follow);
+    selections.add(selection);
+    return selection.queues().values();
+  }
+
   /// Adds a queue. It must be called again when the queue has followed a new record.
   public void put(ServedQueue queue) {
     byName.put(queue.name(), queue);
     inOrder.put(queue.name(), queue);
+    selections.forEach(selection -> selection.follow(queue));
     QueueRecord record = queue.record();
     String deadQueue = record.definition().deadQueue();
     byDeadQueue
@@ -158,6 +180,7 @@ public final class Queues {
       QueueRecord before = requireNonNull(indexed.remove(queue.name()));
       removeFromDeadQueue(before);
       count(before.partitions(), List.of());
+      selections.forEach(selection -> selection.queues().remove(queue.name()));
     }
     inOrder.computeIfPresent(
         queue.name(), (_, there) -> Objects.equals(there, queue) ? null : there);

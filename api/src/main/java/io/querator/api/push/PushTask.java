@@ -53,6 +53,11 @@ public final class PushTask implements OwnerTask {
   }
 
   @Override
+  public boolean appliesTo(ServedQueue queue) {
+    return queue.record().definition().push() != null;
+  }
+
+  @Override
   public List<PartitionSlot> partitionsWithWork(ServedQueue queue) {
     return pushingPartitions(queue);
   }

@@ -24,6 +24,11 @@ public record PushWatch(NodeService service, LocalPush local) implements OwnerTa
   }
 
   @Override
+  public boolean appliesTo(ServedQueue queue) {
+    return queue.record().definition().push() != null;
+  }
+
+  @Override
   public List<PartitionSlot> partitionsWithWork(ServedQueue queue) {
     return PushTask.pushingPartitions(queue);
   }

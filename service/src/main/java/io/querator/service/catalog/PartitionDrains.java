@@ -83,10 +83,12 @@ public final class PartitionDrains implements OwnerTask {
   /// other scores in [io.querator.service.routing.KeyPlacement], and could hide the partition that
   /// holds a key.
   @Override
+  public boolean appliesTo(ServedQueue queue) {
+    return queue.isDraining();
+  }
+
+  @Override
   public List<PartitionSlot> partitionsWithWork(ServedQueue queue) {
-    if (!queue.isDraining()) {
-      return List.of();
-    }
     return queue.partitions().reversed().stream()
         .takeWhile(slot -> !slot.isActive() && !mayBeAskedForKeys(queue, slot))
         .filter(slot -> slot.record().relocation() == null && isDrained(slot))

@@ -56,6 +56,11 @@ public final class JoinWatch implements OwnerTask {
   }
 
   @Override
+  public boolean appliesTo(ServedQueue queue) {
+    return true;
+  }
+
+  @Override
   public List<PartitionSlot> partitionsWithWork(ServedQueue queue) {
     return queue.partitions().stream().filter(JoinWatch::hasJoins).toList();
   }

@@ -27,8 +27,13 @@ public record DividedLimits(Peers peers, InstantSource clock) implements OwnerTa
   }
 
   @Override
+  public boolean appliesTo(ServedQueue queue) {
+    return queue.settings().scope().divided();
+  }
+
+  @Override
   public List<PartitionSlot> partitionsWithWork(ServedQueue queue) {
-    return queue.settings().scope().divided() ? List.of(queue.partitions().getFirst()) : List.of();
+    return List.of(queue.partitions().getFirst());
   }
 
   @Override

@@ -29,8 +29,12 @@ public interface OwnerTask {
   /// Names the work in the log, for example "redrive".
   String name();
 
+  /// Whether a queue's record allows work for this task. It is asked again only when the record
+  /// changes, so the other queues cost nothing in the meantime.
+  boolean appliesTo(ServedQueue queue);
+
   /// The partitions of a queue that have work, whichever node owns them. This runs on the service
-  /// thread for every queue, so it must be quick.
+  /// thread for every queue that the task applies to, so it must be quick.
   List<PartitionSlot> partitionsWithWork(ServedQueue queue);
 
   /// Creates the job for a partition that this node owns. It must not block.

@@ -8,6 +8,7 @@ import io.querator.storage.PartitionKey;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;
+import java.util.Collection;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.Map;
@@ -33,18 +34,20 @@ public final class OwnerTasks {
 
   /// Runs the task until the service closes. Any thread may call this.
   public void schedule(OwnerTask task) {
-    new Scheduled(task).pollLater();
+    thread.run(() -> new Scheduled(task).pollLater());
   }
 
   private record Failures(int count, Instant retryAt) {}
 
   private final class Scheduled {
     private final OwnerTask task;
+    private final Collection<ServedQueue> candidates;
     private final Set<PartitionKey> running = new HashSet<>();
     private final Map<PartitionKey, Failures> failures = new HashMap<>();
 
     Scheduled(OwnerTask task) {
       this.task = task;
+      candidates = queues.select(task::appliesTo);
     }
 
     void pollLater() {
@@ -55,7 +58,7 @@ public final class OwnerTasks {
       pollLater();
       Instant longAgo = clock.instant().minus(task.backoff().max());
       failures.values().removeIf(failed -> failed.retryAt().isBefore(longAgo));
-      for (ServedQueue queue : queues.all()) {
+      for (ServedQueue queue : candidates) {
         for (PartitionSlot slot : task.partitionsWithWork(queue)) {
           if (mayStart(slot)) {
             OwnerTask.Job job = task.start(queue, slot);

@@ -44,6 +44,11 @@ public record Redrives(
   }
 
   @Override
+  public boolean appliesTo(ServedQueue queue) {
+    return queue.record().definition().redrive() != null;
+  }
+
+  @Override
   public List<PartitionSlot> partitionsWithWork(ServedQueue queue) {
     Redrive redrive = queue.record().definition().redrive();
     return redrive == null || !redrive.isRunning()

@@ -123,10 +123,13 @@ public final class Relocations implements OwnerTask {
   }
 
   @Override
+  public boolean appliesTo(ServedQueue queue) {
+    return queue.isRelocating();
+  }
+
+  @Override
   public List<PartitionSlot> partitionsWithWork(ServedQueue queue) {
-    return queue.isRelocating()
-        ? queue.partitions().stream().filter(slot -> slot.record().relocation() != null).toList()
-        : List.of();
+    return queue.partitions().stream().filter(slot -> slot.record().relocation() != null).toList();
   }
 
   @Override

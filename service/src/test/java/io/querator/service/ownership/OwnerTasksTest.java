@@ -19,9 +19,10 @@ import org.junit.jupiter.api.Test;
 final class OwnerTasksTest {
   private static final Duration SHORT = Duration.ofMillis(5);
 
+  private final List<String> polled = new CopyOnWriteArrayList<>();
   private final List<String> events = new CopyOnWriteArrayList<>();
 
-  /// Has work for every partition, and notes when its jobs start and stop.
+  /// Has work for queues of up to two partitions, and notes when its jobs start and stop.
   private OwnerTask task(Supplier<Optional<Duration>> step) {
     return new OwnerTask() {
       @Override
@@ -30,7 +31,13 @@ final class OwnerTasksTest {
       }
 
       @Override
+      public boolean appliesTo(ServedQueue queue) {
+        return queue.partitions().size() <= 2;
+      }
+
+      @Override
       public List<PartitionSlot> partitionsWithWork(ServedQueue queue) {
+        polled.add(queue.name());
         return queue.partitions();
       }
 
@@ -103,6 +110,20 @@ final class OwnerTasksTest {
 
       await()
           .untilAsserted(() -> assertThat(events).containsExactly("start 0", "stop 0", "start 0"));
+    }
+  }
+
+  @Test
+  void pollsOnlyTheQueuesThatTheTaskAppliesTo() {
+    try (TestService service = new TestService().started()) {
+      service.queue(3);
+      service.node.schedule(task(Optional::empty));
+      service.queue(3);
+      String applying = service.queue(1).name();
+
+      await().until(() -> polled.size() > 3);
+
+      assertThat(polled).containsOnly(applying);
     }
   }
 }
