@@ -15,6 +15,7 @@ import io.querator.node.config.NodeSettings;
 import io.querator.node.config.Rendering;
 import io.querator.node.config.SettingsReader;
 import io.querator.node.log.Logging;
+import io.querator.node.memory.UnusedMemory;
 import io.querator.service.stats.Finding;
 import io.querator.storage.outbox.OutboxName;
 import java.io.IOException;
@@ -115,6 +116,7 @@ final class ServerCommand {
       }
       VirtualThreads.addCarriersDuringOverload(node::memoryWaits);
       announce(settings, node);
+      UnusedMemory.returnWhenQuiet();
       if (settings.log().format() == LogFormat.TEXT) {
         // The log has these too, but by now they have scrolled out of sight.
         read.warnings().forEach(ServerCommand::warn);

@@ -7,12 +7,15 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.regex.Pattern;
 
-/// The inlining limits and huge pages of a child node. They are the same as in `bin/run-java`,
-/// which explains them.
+/// The initial heap, inlining limits and huge pages of a child node. They are the same as in
+/// `bin/run-java`, which explains them.
 final class JvmTuning {
   /// The directory in which Linux describes its transparent huge pages.
   static final Path HUGE_PAGE_SETTINGS = Path.of("/sys/kernel/mm/transparent_hugepage");
 
+  private static final Pattern HEAP =
+      Pattern.compile(
+          "-Xm[snx]|HeapSize|InitialRAM|NewSize|GCTimeRatio|\\+Use(Serial|Parallel|Z|Shenandoah)GC");
   private static final Pattern INLINING = Pattern.compile("FreqInlineSize|InlineSmallCode");
   private static final Pattern PAGES = Pattern.compile("HugePages|LargePages|UseZGC");
 
@@ -21,6 +24,9 @@ final class JvmTuning {
   /// @param given the node's other JVM options, which take precedence
   static List<String> options(String given, Path hugePageSettings) {
     List<String> options = new ArrayList<>();
+    if (!HEAP.matcher(given).find()) {
+      options.addAll(List.of("-XX:InitialHeapSize=128m", "-XX:GCTimeRatio=4"));
+    }
     if (!INLINING.matcher(given).find()) {
       options.addAll(List.of("-XX:FreqInlineSize=150", "-XX:InlineSmallCode=1000"));
     }

@@ -39,7 +39,10 @@ final class JvmTuningTest {
   void leavesTheChoiceToTheUser() throws IOException {
     describeKernel("always [madvise] never", 2);
 
-    assertThat(JvmTuning.options("-XX:FreqInlineSize=325 -XX:-UseTransparentHugePages", settings))
+    assertThat(
+            JvmTuning.options(
+                "-XX:InitialRAMPercentage=5 -XX:FreqInlineSize=325 -XX:-UseTransparentHugePages",
+                settings))
         .isEmpty();
   }
 

@@ -9,7 +9,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/// The garbage collector that the launchers give a node in a small container.
+/// The garbage collector and the heap that the launchers give a node in a small container.
 final class CollectorIT {
   @ParameterizedTest
   @CsvSource({
@@ -30,6 +30,26 @@ final class CollectorIT {
           "QUERATOR_JAVA_OPTS=\"$QUERATOR_JAVA_OPTS -XX:ActiveProcessorCount=1 -Xlog:gc --version\"");
 
       assertThat(shell.run("sh querator server")).contains("Using " + collector);
+    }
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "QUERATOR_JAVA_OPTS=, 128M",
+    "QUERATOR_JAVA_OPTS=-Xmx24m, 24M",
+    "JDK_JAVA_OPTIONS=-Xms200m, 200M",
+    "JAVA_TOOL_OPTIONS=-XX:InitialHeapSize=256m, 256M"
+  })
+  void startsWithASmallHeapUnlessTheUserSetsOne(
+      String variable, String size, @TempDir Path directory) throws IOException {
+    Files.writeString(directory.resolve("querator"), Walkthrough.LAUNCHER);
+
+    try (Shell shell = new Shell(directory)) {
+      shell.run(
+          "export JAVA_TOOL_OPTIONS= QUERATOR_JAVA_OPTS= " + variable,
+          "QUERATOR_JAVA_OPTS=\"$QUERATOR_JAVA_OPTS -Xlog:gc+init --version\"");
+
+      assertThat(shell.run("sh querator server")).contains("Heap Initial Capacity: " + size);
     }
   }
 }
