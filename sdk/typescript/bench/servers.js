@@ -44,6 +44,18 @@ export class Servers {
     Object.assign(this.pids, { querator: [node, postgres], bullmq: [redis], "pg-boss": [postgres], dbos: [postgres] });
   }
 
+  /** Starts only PostgreSQL and the node. */
+  async startQuerator() {
+    const postgres = await this.#startPostgres();
+    this.pids.querator = [await this.#startNode(), postgres];
+  }
+
+  /** Returns the columns of a query's only row. */
+  query(sql) {
+    const flags = ["-XAtc", sql, this.addresses.postgresUrl];
+    return execFileSync(find("psql"), flags, { encoding: "utf8" }).trim().split("|");
+  }
+
   versions() {
     const version = (program) => /\d+\.[\d.]+/.exec(execFileSync(program, ["--version"]))[0];
     return `PostgreSQL ${version(find("postgres"))}, Redis ${version(find("redis-server"))}`;
