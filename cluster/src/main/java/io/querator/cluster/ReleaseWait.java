@@ -1,6 +1,9 @@
 package io.querator.cluster;
 
 import io.querator.cluster.Ownership.State;
+import io.querator.storage.PartitionKey;
+import java.util.LinkedHashMap;
+import java.util.Map;
 import java.util.function.Predicate;
 
 /// Gives a live owner more time than [OwnershipTable#RELEASE_MAX_MILLIS] to release a partition. It
@@ -22,6 +25,11 @@ final class ReleaseWait {
 
   private long stoppedMillis;
 
+  /// When the release of each releasing partition of [#followed] began.
+  private final Map<PartitionKey, Long> releases = new LinkedHashMap<>();
+
+  private OwnershipList followed = OwnershipList.EMPTY;
+
   /// Returns how far a tick should advance the clock when `elapsedMillis` have passed.
   ///
   /// @param isSilent whether a node has sent no heartbeat for a whole membership lease
@@ -37,9 +45,17 @@ final class ReleaseWait {
     return 0;
   }
 
-  private static boolean hasSlowRelease(OwnershipView view) {
-    return view.partitions().stream()
-        .anyMatch(one -> one.state() == State.RELEASING && view.now() - one.since() >= SLOW_MILLIS);
+  private boolean hasSlowRelease(OwnershipView view) {
+    for (OwnershipList.Change change : view.partitions().changesSince(followed)) {
+      Ownership entry = change.entry();
+      if (entry != null && entry.state() == State.RELEASING) {
+        releases.put(change.key(), entry.since());
+      } else {
+        releases.remove(change.key());
+      }
+    }
+    followed = view.partitions();
+    return releases.values().stream().anyMatch(since -> view.now() - since >= SLOW_MILLIS);
   }
 
   /// A database that no node reaches does not count, because a new owner could not use it either.
