@@ -59,6 +59,7 @@ public final class Controller {
   private final Map<UUID, Integer> refusals = new HashMap<>();
   private final Map<NodeId, Long> heardAt = new HashMap<>();
   private final ReleaseWait releaseWait = new ReleaseWait();
+  private StartWait startWait = new StartWait(Set.of());
   private final long beganAt;
   private long tickedAt;
   private long newsAt = Long.MAX_VALUE;
@@ -80,6 +81,11 @@ public final class Controller {
     this.leaseMillis = leaseMillis;
     beganAt = nowNanos;
     tickedAt = nowNanos;
+  }
+
+  /// Names the nodes that should join together after a restart of the cluster; see [StartWait].
+  public void expect(Set<NodeId> seeds) {
+    startWait = new StartWait(seeds);
   }
 
   /// Records the current state of the table.
@@ -154,6 +160,9 @@ public final class Controller {
         latest == null
             ? elapsed
             : releaseWait.advance(latest, node -> isOverdue(node, nowNanos), elapsed);
+    if (latest != null && startWait.holds(latest, heard, nowNanos)) {
+      return new Tick(id, advance, leaseMillis, List.of());
+    }
     Tick tick = new Tick(id, advance, leaseMillis, List.copyOf(heard.values()));
     heard.clear();
     routine = true;

@@ -193,6 +193,7 @@ final class Leadership implements AutoCloseable {
     lock.lock();
     try {
       controller = new Controller(id, settings.lease().toMillis(), System.nanoTime());
+      controller.expect(settings.seeds());
     } finally {
       lock.unlock();
     }
