@@ -76,6 +76,10 @@ public final class CatalogueFollower {
   /// The queues that a version check has found outdated, and whose definitions are being read.
   private final Map<String, Reload> outdated = new HashMap<>();
 
+  /// The versions with which all queues agreed in the last check, or null if this node has applied
+  /// any other read since then.
+  private @Nullable Map<String, Long> agreed;
+
   /// @param version the version that the check has found, or null if the queue was deleted
   private record Reload(@Nullable Long version, CompletableFuture<Followed> followed) {}
 
@@ -177,8 +181,9 @@ public final class CatalogueFollower {
         thread::runInBackground,
         catalogue::versions,
         versions -> {
-          if (queues.isLoaded()) {
+          if (queues.isLoaded() && !versions.equals(agreed)) {
             followOutdated(versions);
+            agreed = outdated.isEmpty() ? versions : null;
           }
           checked.complete(true);
         });
@@ -208,6 +213,7 @@ public final class CatalogueFollower {
         catalogue::queues,
         records -> {
           if (queues.isLoaded()) {
+            agreed = null;
             records.forEach(record -> apply(record.name(), Optional.of(record)));
           }
         });
@@ -345,7 +351,13 @@ public final class CatalogueFollower {
             throw e;
           }
         };
-    read(thread::readCatalogue, query, update -> followed.complete(update.get()));
+    read(
+        thread::readCatalogue,
+        query,
+        update -> {
+          agreed = null;
+          followed.complete(update.get());
+        });
     return followed;
   }
 

@@ -25,6 +25,9 @@ import org.slf4j.LoggerFactory;
 /// Runs a [JoinRound] regularly in each of this node's partitions that has waiting joins, and
 /// executes the searches for parts. Thread-safe.
 public final class JoinWatch implements OwnerTask {
+  private static final Duration STEP = Duration.ofSeconds(1);
+  private static final int QUEUES_PER_STEP = 1_000;
+  private static final int STEPS_MAX = 10;
   private static final long PAUSE_MICROS_MIN = 5_000_000;
 
   /// The pause after a round is at least so many times as long as the round was.
@@ -50,9 +53,10 @@ public final class JoinWatch implements OwnerTask {
     return "join watch";
   }
 
+  /// Any queue can have joins, so a node with many queues looks for them less often.
   @Override
   public Duration interval() {
-    return Duration.ofSeconds(1);
+    return STEP.multipliedBy(Math.clamp(service.queues().size() / QUEUES_PER_STEP, 1, STEPS_MAX));
   }
 
   @Override
@@ -74,7 +78,7 @@ public final class JoinWatch implements OwnerTask {
   public Job start(ServedQueue queue, PartitionSlot slot) {
     return new Job() {
       /// Most joins end before the first round, and then cost no read.
-      private long nextRound = now() + Micros.of(interval());
+      private long nextRound = now() + Micros.of(STEP);
 
       private long removals = service.queues().removals();
 
@@ -93,7 +97,7 @@ public final class JoinWatch implements OwnerTask {
           nextRound = now() + Math.max(PAUSE_MICROS_MIN, pause);
           afterRemoval = now() + Math.min(REMOVAL_PAUSE_MICROS_MAX, pause);
         }
-        return Optional.of(interval());
+        return Optional.of(STEP);
       }
 
       @Override

@@ -83,6 +83,11 @@ public final class SqlCatalogue implements Catalogue {
   private final ChecksummedQuery<Optional<QueueRecord>> definitions;
   private final ChecksummedQuery<Map.Entry<String, Long>> versions;
 
+  private record IndexedVersions(List<Map.Entry<String, Long>> rows, Map<String, Long> byName) {}
+
+  /// Unchanged versions are returned as the same map, so that callers can compare them at no cost.
+  private volatile IndexedVersions indexed = new IndexedVersions(List.of(), Map.of());
+
   /// @param table the qualified name of the table `queue`
   public SqlCatalogue(ConnectionPool pool, String table, Layout layout) {
     this.pool = pool;
@@ -117,8 +122,15 @@ public final class SqlCatalogue implements Catalogue {
 
   @Override
   public Map<String, Long> versions() {
-    return versions.list("read the versions of queues", table).stream()
-        .collect(Collectors.toMap(Map.Entry::getKey, Map.Entry::getValue));
+    List<Map.Entry<String, Long>> rows = versions.list("read the versions of queues", table);
+    IndexedVersions last = indexed;
+    if (!last.rows().equals(rows)) {
+      Map<String, Long> byName =
+          rows.stream().collect(Collectors.toMap(Map.Entry::getKey, Map.Entry::getValue));
+      last = new IndexedVersions(rows, Collections.unmodifiableMap(byName));
+    }
+    indexed = new IndexedVersions(rows, last.byName());
+    return last.byName();
   }
 
   @Override
