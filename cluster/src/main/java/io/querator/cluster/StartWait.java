@@ -2,7 +2,6 @@ package io.querator.cluster;
 
 import java.util.Map;
 import java.util.Set;
-import java.util.concurrent.TimeUnit;
 
 /// After a restart of the whole cluster, lets the seed nodes join in the same tick. Otherwise the
 /// first node would be assigned every partition, open it, and then hand most of them over.
@@ -13,9 +12,9 @@ import java.util.concurrent.TimeUnit;
 /// Owned by the [Controller].
 final class StartWait {
   /// The wait for each partition is a small part of the time that opening it takes.
-  private static final long NANOS_PER_PARTITION = TimeUnit.MILLISECONDS.toNanos(1);
+  private static final long NANOS_PER_PARTITION = 1_000_000;
 
-  private static final long NANOS_MAX = TimeUnit.SECONDS.toNanos(10);
+  private static final long NANOS_MAX = 10_000_000_000L;
 
   private final Set<NodeId> seeds;
   private boolean begun;
