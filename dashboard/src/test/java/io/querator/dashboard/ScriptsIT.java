@@ -26,9 +26,10 @@ class ScriptsIT {
     for (String name :
         List.of(
             "package.json", "package-lock.json", ".npmrc", "eslint.config.js", "tsconfig.json")) {
-      Files.copy(Path.of(name), folder.resolve(name));
+      copy(Path.of(name));
     }
     copy(Path.of("src/main"));
+    copy(Path.of("../sdk/typescript/src/messages.ts"));
     assertThat(run("npm", "ci", "--ignore-scripts")).as(this::output).isZero();
 
     int status = run("npm", "run", "check");
@@ -44,7 +45,7 @@ class ScriptsIT {
   private void copy(Path tree) throws IOException {
     try (Stream<Path> files = Files.walk(tree)) {
       for (Path file : files.filter(Files::isRegularFile).toList()) {
-        Path copy = folder.resolve(file);
+        Path copy = folder.resolve("dashboard").resolve(file).normalize();
         Files.createDirectories(copy.getParent());
         Files.copy(file, copy);
       }
@@ -54,7 +55,7 @@ class ScriptsIT {
   private int run(String... command) throws IOException, InterruptedException {
     Process process =
         new ProcessBuilder(command)
-            .directory(folder.toFile())
+            .directory(folder.resolve("dashboard").toFile())
             .redirectErrorStream(true)
             .redirectOutput(folder.resolve("output").toFile())
             .start();

@@ -7,8 +7,6 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
 
 /// Checks that the files which are generated from the API's definition are up to date. With
 /// `-Dquerator.update=true`, which `bin/generate-api` passes, it regenerates them first.
@@ -26,11 +24,9 @@ class GeneratedFilesTest {
         OpenApiFile.generate(Files.readString(TEMPLATE), comments));
   }
 
-  @ParameterizedTest
-  @ValueSource(
-      strings = {"../sdk/typescript/src/messages.ts", "../dashboard/src/main/types/messages.d.ts"})
-  void typeScriptTypesAreUpToDate(Path file) throws IOException {
-    assertUpToDate(file, TypeScriptFile.generate(comments));
+  @Test
+  void typeScriptTypesAreUpToDate() throws IOException {
+    assertUpToDate(Path.of("../sdk/typescript/src/messages.ts"), TypeScriptFile.generate(comments));
   }
 
   @Test
