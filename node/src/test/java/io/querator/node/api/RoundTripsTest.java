@@ -10,8 +10,8 @@ import io.querator.storage.PartitionStore;
 import io.querator.storage.memory.MemoryCatalogue;
 import io.querator.storage.memory.MemoryPartitionStore;
 import java.lang.reflect.Proxy;
-import java.time.Duration;
 import java.time.InstantSource;
+import java.util.Collections;
 import java.util.List;
 import java.util.Set;
 import java.util.UUID;
@@ -26,6 +26,7 @@ import org.junit.jupiter.api.Test;
 /// Counts the reads and commits that a request waits for. Each is a round trip to the database.
 class RoundTripsTest {
   private static final Set<String> LOCAL = Set.of("limits", "server", "hashCode", "equals");
+  private static final int REQUESTS = 21;
 
   private final List<String> calls = new CopyOnWriteArrayList<>();
 
@@ -159,11 +160,13 @@ class RoundTripsTest {
     assertCalls(() -> cancel(produce()), "heads", "extras", "state", "commit");
   }
 
-  /// Repeats the request with a new job if the node's background work has come in between.
+  /// Makes a fixed number of requests. The node's background work may add calls to a few of them.
   private static void assertCalls(Supplier<List<String>> request, String... expected) {
-    await()
-        .atMost(Duration.ofSeconds(30))
-        .untilAsserted(() -> assertThat(request.get()).containsExactly(expected));
+    List<List<String>> all = Stream.generate(request).limit(REQUESTS).toList();
+
+    assertThat(Collections.frequency(all, List.of(expected)))
+        .as("requests with the calls %s among %s", List.of(expected), all)
+        .isGreaterThan(REQUESTS / 2);
   }
 
   private String running() {

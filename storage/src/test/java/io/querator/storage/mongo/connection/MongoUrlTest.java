@@ -103,9 +103,11 @@ final class MongoUrlTest {
   void settingsHidePasswords() {
     MongoSettings settings =
         new MongoSettings(
-            "main", "mongodb://u:one@h/d", "u", "two", null, 8, Duration.ofSeconds(10));
+            "main", "mongodb://u:one@h/shop", "u", "two", null, 8, Duration.ofSeconds(10));
 
-    assertThat(settings.toString()).contains("mongodb://h", "d").doesNotContain("one", "two");
+    assertThat(settings.toString())
+        .contains("mongodb://h", "database=shop")
+        .doesNotContain("one", "two");
   }
 
   @Test
