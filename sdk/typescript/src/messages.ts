@@ -734,6 +734,8 @@ export interface QueueOverview {
   dead_queue?: string;
   dead?: number;
   notices?: string[];
+  title?: string;
+  advice?: string;
   paused?: QueuePaused;
   partitions?: number;
   not_served?: number;
@@ -784,6 +786,8 @@ export interface StorageNotice {
   node: string;
   storage: string;
   seconds?: number;
+  title?: string;
+  advice?: string;
 }
 
 export interface NodeFinding {

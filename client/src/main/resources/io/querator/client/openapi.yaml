@@ -8311,6 +8311,18 @@ components:
           x-protobuf-name: cancelled
           x-protobuf-number: 316
           x-protobuf-type: int32
+        title:
+          description: In `queues.overview`, a headline for the first of `notices`. Its wording may change.
+          type: string
+          x-protobuf-name: title
+          x-protobuf-number: 500
+          x-protobuf-type: string
+        advice:
+          description: What to do about that notice.
+          type: string
+          x-protobuf-name: advice
+          x-protobuf-number: 501
+          x-protobuf-type: string
     ExclusiveCounts:
       description: Counts for a display that shows dead items, and items that wait within a workflow, separately.
       type: object
@@ -8474,6 +8486,18 @@ components:
           x-protobuf-name: seconds
           x-protobuf-number: 4
           x-protobuf-type: double
+        title:
+          description: A headline, which is the same for all nodes that have the problem. Its wording may change.
+          type: string
+          x-protobuf-name: title
+          x-protobuf-number: 500
+          x-protobuf-type: string
+        advice:
+          description: What to do about the problem.
+          type: string
+          x-protobuf-name: advice
+          x-protobuf-number: 501
+          x-protobuf-type: string
     NodeFinding:
       description: A current problem that a node reports, with its cause and its remedy.
       type: object

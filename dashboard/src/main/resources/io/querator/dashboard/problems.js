@@ -42,29 +42,23 @@ const errors = line => (line.failures && !line.failures.examined && line.dead > 
 const blockedJob = (line, notice, jobs) =>
   jobs === 1 ? { to: link(['item', line.queue_name], { notice }), link: 'Open the job' } : { to: link(['queue', line.queue_name]), link: 'See the jobs' };
 
-/** @type {Record<string, (line: QueueOverview) => Problem>} */
+/** The figures and links that go with the node's title and advice. @type {Record<string, (line: QueueOverview) => Omit<Problem, 'title' | 'advice'>>} */
 const PROBLEMS = {
   not_served: line => ({
     state: 'dead',
-    title: `${line.queue_name} is partly unavailable`,
     text: `${number(line.not_served)} of its ${count(line.partitions, 'partition')} ${line.not_served === 1 ? 'has' : 'have'} no owner or cannot use the database, so no items are delivered from there.`,
-    advice: 'If this lasts longer than a failover, querator doctor shows the cause.',
     to: link(['cluster']),
     link: 'See the cluster',
   }),
   stalled: line => ({
     state: 'dead',
-    title: `Deliveries have stalled in ${line.queue_name}`,
     text: 'Push delivery, a subscription or a transfer to another queue has work, but makes no progress.',
-    advice: 'Check which work makes no progress, and why.',
     to: link(['queue', line.queue_name]),
     link: 'See why',
   }),
   no_consumer: line => ({
     state: 'dead',
-    title: `${line.queue_name} has no consumers`,
     text: `${count(line.waiting, 'item')} ${line.waiting === 1 ? 'waits' : 'wait'}, the first for ${span(line.oldest_seconds)}${line.in_rate > 0 ? `, and ${rate(line.in_rate)} more arrive each second` : ''}.`,
-    advice: 'Start its workers, or check that they lease from this queue.',
     to: link(['queue', line.queue_name]),
     link: 'See why',
     points: line.waited,
@@ -72,9 +66,7 @@ const PROBLEMS = {
   }),
   stuck: line => ({
     state: 'dead',
-    title: `Nothing gets done in ${line.queue_name}`,
     text: `${count(line.consumers, 'consumer')} ${line.consumers === 1 ? 'is' : 'are'} connected, but nothing was completed for five minutes.`,
-    advice: 'Check the errors of its items and the logs of its workers.',
     failures: line.failures,
     to: errors(line),
     link: line.retrying > 0 || line.failed_rate > 0 ? 'See the errors' : 'See why',
@@ -83,80 +75,59 @@ const PROBLEMS = {
   }),
   endpoint_resting: line => ({
     ...PROBLEMS.stuck(line),
-    title: `The receiver of ${line.queue_name} is down`,
     text: 'It gets only a trial request now and then.',
-    advice: 'Fix the server at its push URL. Delivery resumes by itself.',
   }),
   failing: line => ({
     ...PROBLEMS.stuck(line),
-    title: `Most attempts fail in ${line.queue_name}`,
     text: `${rate(line.failed_rate)} fail each second, ${line.out_rate > 0 ? rate(line.out_rate) : 'none'} are completed${line.retrying > 0 ? `, and ${count(line.retrying, 'item')} ${line.retrying === 1 ? 'is' : 'are'} retrying` : ''}.`,
-    advice: 'Fix the cause of the errors. More workers would not help.',
   }),
   retrying: line => ({
     ...PROBLEMS.stuck(line),
     state: 'warn',
-    title: `Items are retrying in ${line.queue_name}`,
     text: `${count(line.retrying, 'item')} ${line.retrying === 1 ? 'has failed and waits' : 'have failed and wait'} for the next attempt.`,
-    advice: 'Fix the cause of the errors, then retry the items or let their back-off end.',
   }),
   schedule_blocked: line => ({
     ...PROBLEMS.join_blocked(line),
     state: 'dead',
-    title: `A schedule of ${line.queue_name} is blocked`,
     text: 'Its last run waits for parts that make no progress, so later runs cannot start.',
-    advice: 'Repair or cancel its last run.',
     ...blockedJob(line, 'schedule_blocked', line.blocked_schedules),
   }),
   unreadable: line => ({
     state: 'dead',
-    title: `No worker can read a job in ${line.queue_name}`,
     text: 'Workers keep giving at least one job back, because its payload or a stored value does not fit their code.',
-    advice: 'Deploy code that can read the job, or cancel it.',
     ...blockedJob(line, 'unreadable', 1),
   }),
   steps_failing: line => ({
     state: 'warn',
-    title: `Steps are failing in ${line.queue_name}`,
     text: 'Steps with their own attempts fail more often than jobs are completed.',
-    advice: 'Fix the cause before the steps run out of attempts.',
     to: link(['queue', line.queue_name]),
     link: 'See why',
   }),
   join_blocked: line => ({
     state: 'warn',
-    title: line.blocked_joins === 1 ? `A workflow makes no progress in ${line.queue_name}` : `Workflows make no progress in ${line.queue_name}`,
     text: `The parts of ${count(line.blocked_joins ?? 0, 'item')} are held up.`,
-    advice: 'See what blocks the parts, and then repair or cancel the job.',
     ...blockedJob(line, 'join_blocked', line.blocked_joins),
   }),
   late: line => ({
     ...PROBLEMS.growing(line),
     state: 'warn',
-    title: `Items wait long in ${line.queue_name}`,
     text: `The first of ${count(line.waiting, 'item')} has waited for ${span(line.oldest_seconds)}.`,
   }),
   held_back: line => ({
     ...PROBLEMS.growing(line),
     state: 'warn',
-    title: `Limits or groups hold items back in ${line.queue_name}`,
     text: `${count(line.waiting, 'item')} ${line.waiting === 1 ? 'waits' : 'wait'}${line.oldest_seconds > 0 ? `, the first for ${span(line.oldest_seconds)}` : ''}.`,
-    advice: 'More workers would not help the items that are held back.',
     link: 'See who waits',
   }),
   behind: line => ({
     state: 'warn',
-    title: `A subscription of ${line.queue_name} is behind`,
     text: 'It will miss the items that expire before it has copied them.',
-    advice: 'Check that its queue accepts items, or keep items for longer.',
     to: link(['queue', line.queue_name]),
     link: 'See its subscriptions',
   }),
   growing: line => ({
     state: 'dead',
-    title: `${line.queue_name} falls behind`,
     text: `${rate(line.in_rate)} arrive each second, ${rate(line.out_rate)} are completed by ${count(line.consumers, 'consumer')}.`,
-    advice: more(line),
     to: link(['queue', line.queue_name]),
     link: 'See its rates',
     points: line.waited,
@@ -164,18 +135,21 @@ const PROBLEMS = {
   }),
   paused: line => ({
     state: 'warn',
-    title: `${line.queue_name} is paused`,
     text: `${line.paused?.lease ? 'Consumers get nothing.' : ''} ${line.paused?.produce ? 'New items are rejected.' : ''} ${line.paused?.note ? `The note says: ${line.paused.note}.` : ''}`.trim(),
-    advice: 'It stays paused until you resume it.',
     to: link(['queue', line.queue_name]),
     link: 'See the queue',
   }),
 };
 
-/** @param {QueueOverview} line */
-function more(line) {
-  const needed = line.out_rate > 0 ? Math.ceil((line.consumers * line.in_rate) / line.out_rate) - line.consumers : 0;
-  return needed > 0 ? `${number(needed)} more of them would keep up.` : 'Start more workers.';
+/** A node before 0.6.0 sends no title and no advice. @param {QueueOverview} line @param {string} notice @returns {Problem} */
+function ofQueue(line, notice) {
+  const lacksWorkers = ['growing', 'late'].includes(notice) && line.out_rate > 0;
+  const needed = lacksWorkers ? Math.ceil((line.consumers * line.in_rate) / line.out_rate) - line.consumers : 0;
+  return {
+    ...PROBLEMS[notice](line),
+    title: line.title ?? `${line.queue_name}: ${NOTICES[notice][1]}`,
+    advice: needed > 0 ? `${number(needed)} more of them would keep up.` : (line.advice ?? ''),
+  };
 }
 
 /** @param {QueueOverview[]} lines some that have the notice @param {{notice: string, queues: number}} all how many have it @returns {Problem} */
@@ -200,58 +174,42 @@ const ofQueues = ({ items, notices }) =>
     .flatMap(kind => {
       const lines = items.filter(line => line.notices?.[0] === kind.notice);
       const unseen = kind.queues > items.filter(line => line.notices?.includes(kind.notice)).length;
-      return lines.length > ALONE_MAX || unseen ? [together(lines, kind)] : lines.map(PROBLEMS[kind.notice]);
+      return lines.length > ALONE_MAX || unseen ? [together(lines, kind)] : lines.map(line => ofQueue(line, kind.notice));
     });
 
-/** @type {Record<string, (worst: StorageNotice, nodes: string) => Omit<Problem, 'to' | 'link'>>} */
+/** @type {Record<string, (worst: StorageNotice, nodes: string) => Pick<Problem, 'state' | 'text'>>} */
 const OF_STORAGES = {
-  away: ({ storage, seconds }, nodes) => ({
+  away: ({ seconds }, nodes) => ({
     state: 'dead',
-    title: `The storage ${storage} does not answer`,
     text: `It has not responded to ${nodes} for ${span(seconds)}. Its queues resume automatically when it is back.`,
-    advice: 'Check that database and the network connection to it.',
   }),
-  slow: ({ storage, seconds }, nodes) => ({
+  slow: ({ seconds }, nodes) => ({
     state: 'warn',
-    title: `The storage ${storage} is slow`,
     text: `A commit takes ${span(seconds)} on ${nodes}, and every produce, lease and complete waits for one.`,
-    advice: 'Check its disk, its load and the network connection to it.',
   }),
-  'history-lost': ({ storage, seconds }, nodes) => ({
+  'history-lost': ({ seconds }, nodes) => ({
     state: 'dead',
-    title: `The storage ${storage} has lost commits`,
     text: `The database went back to an earlier state about ${span(seconds)} ago, in a failover or restore that ${nodes} noticed. Recent items may be missing, and completed items may be delivered again.`,
-    advice: 'The log lines storage_history_lost name the queues. Synchronous replication prevents this loss.',
   }),
-  outbox_away: ({ storage, seconds }) => ({
+  outbox_away: ({ seconds }) => ({
     state: 'dead',
-    title: `The outbox ${storage} cannot be read`,
     text: `It has not been drained for ${span(seconds)}. Its database may be down, or its tables may be missing. No row is lost.`,
-    advice: 'The command querator outbox ls shows the error.',
   }),
-  outbox_stalled: ({ storage, seconds }) => ({
+  outbox_stalled: ({ seconds }) => ({
     state: 'dead',
-    title: `Rows have stalled in the outbox ${storage}`,
     text: `The rows of a queue have made no progress for ${span(seconds)}.`,
-    advice: 'Check whether their queues are missing, unavailable or full.',
   }),
-  outbox_late: ({ storage, seconds }) => ({
+  outbox_late: ({ seconds }) => ({
     state: 'warn',
-    title: `Rows have waited for over a minute in the outbox ${storage}`,
     text: `The oldest row has waited for ${span(seconds)}.`,
-    advice: 'Check whether their queues are missing, paused or full.',
   }),
-  outbox_refused: ({ storage }) => ({
+  outbox_refused: () => ({
     state: 'warn',
-    title: `The outbox ${storage} has refused rows`,
     text: 'They stay in the table, with the reason in their error column.',
-    advice: 'Fix each row and set its error to NULL, or delete the row.',
   }),
-  clock: ({ storage, seconds }, nodes) => ({
+  clock: ({ storage, seconds }) => ({
     state: 'warn',
-    title: `The clock of ${nodes} is off`,
     text: `It is ${span(Math.abs(seconds))} ${seconds > 0 ? 'ahead of' : 'behind'} that of the storage ${storage}, so scheduled items may come early or late.`,
-    advice: 'Check NTP on both machines. Correct the wrong clock before you restart a node.',
   }),
 };
 
@@ -261,7 +219,8 @@ export function ofStorages(notices) {
   return [...Map.groupBy(known, one => (one.notice === 'clock' ? '' : `${one.notice} ${one.storage}`)).values()].map(some => {
     const [worst] = some.toSorted((a, b) => Math.round(Math.abs(b.seconds) - Math.abs(a.seconds)));
     const nodes = [...new Set(some.map(one => one.node))].join(', ');
-    return { ...OF_STORAGES[worst.notice](worst, nodes), to: link(['cluster']), link: 'See the cluster' };
+    const { title = `${worst.storage}: ${worst.notice}`, advice = '' } = worst;
+    return { ...OF_STORAGES[worst.notice](worst, nodes), title, advice, to: link(['cluster']), link: 'See the cluster' };
   });
 }
 

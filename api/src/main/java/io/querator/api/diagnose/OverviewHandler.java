@@ -69,7 +69,7 @@ record OverviewHandler(
     matching.stream()
         .skip(start(matching, pivot, order))
         .limit(limit)
-        .forEach(line -> answer.addItems(lines.complete(line)));
+        .forEach(line -> answer.addItems(lines.complete(NoticeText.addTo(line))));
     if (request.getFailures()) {
       addFailures(answer, lines, context);
     }

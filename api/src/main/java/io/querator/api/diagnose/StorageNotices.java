@@ -43,7 +43,7 @@ final class StorageNotices {
       addOutbox(outbox, notice, notices);
     }
     notices.sort(Comparator.comparing(StorageNotice::getNode));
-    return notices;
+    return NoticeText.addTo(notices);
   }
 
   /// Whether a caller may see the cluster's health, which includes the errors of its databases.

@@ -137,7 +137,7 @@ final class Diagnosis {
 
   /// Returns the storage notices for which the nodes report no finding.
   static List<Finding> ofStorages(QueuesOverviewResponse overview) {
-    return StorageNotices.of(
+    return Notice.ofStorages(
             overview.getStorageNoticesList().stream()
                 .filter(one -> Set.of("slow", "history-lost").contains(one.getNotice()))
                 .toList())

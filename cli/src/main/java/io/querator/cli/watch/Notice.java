@@ -1,18 +1,38 @@
 package io.querator.cli.watch;
 
+import io.querator.cli.queue.QueueList;
 import io.querator.cli.shell.Words;
 import io.querator.client.message.QueueOverview;
 import io.querator.client.message.QueuesOverviewResponse;
+import io.querator.client.message.StorageNotice;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Set;
 
-/// A problem that needs attention, worded as in the dashboard's overview.
+/// A problem that needs attention. Nodes send the title and the advice since 0.6.0.
 ///
 /// @param detail a line with the most frequent error or the command that says more, or empty
 record Notice(Severity severity, String title, String advice, String detail) {
   /// Takes the place of the dashboard's link to the queue.
   private static final String EXPLAIN = "For details, run `querator explain QUEUE`.";
+
+  /// The exit status of `check` depends on these codes, also with older nodes.
+  private static final Set<String> CRITICAL =
+      Set.of(
+          "not_served",
+          "stalled",
+          "no_consumer",
+          "endpoint_resting",
+          "stuck",
+          "failing",
+          "growing",
+          "schedule_blocked",
+          "unreadable",
+          "away",
+          "history-lost",
+          "outbox_away",
+          "outbox_stalled");
 
   Notice(Severity severity, String title, String advice) {
     this(severity, title, advice, "");
@@ -31,7 +51,7 @@ record Notice(Severity severity, String title, String advice, String detail) {
                     group.title(),
                     group.first().getRemedy(),
                     group.first().getCause())));
-    notices.addAll(StorageNotices.of(overview.getStorageNoticesList()));
+    notices.addAll(ofStorages(overview.getStorageNoticesList()));
     overview.getItemsList().stream()
         .filter(queue -> queue.getNoticesCount() > 0)
         .map(Notice::of)
@@ -59,97 +79,44 @@ record Notice(Severity severity, String title, String advice, String detail) {
 
   /// Returns the most severe notice of a queue, which must have at least one.
   static Notice of(QueueOverview queue) {
-    String name = queue.getQueueName();
-    String note = queue.getPaused().getNote();
-    return switch (queue.getNotices(0)) {
-      case "not_served" ->
-          new Notice(
-              Severity.CRITICAL,
-              name + " is partly unavailable",
-              "If this lasts longer than a failover, querator doctor shows the cause.");
-      case "stalled" ->
-          new Notice(
-              Severity.CRITICAL,
-              "Deliveries have stalled in " + name,
-              "Check which work makes no progress, and why.",
-              EXPLAIN);
-      case "no_consumer" ->
-          new Notice(
-              Severity.CRITICAL,
-              name + " has no consumers",
-              "Start its workers, or check that they lease from this queue.");
-      case "endpoint_resting" ->
-          new Notice(
-              Severity.CRITICAL,
-              "The receiver of " + name + " is down",
-              "Fix the server at its push URL. Delivery resumes by itself.",
-              Failures.mostFrequent(queue.getFailures()));
-      case "stuck" ->
-          new Notice(
-              Severity.CRITICAL,
-              "Nothing gets done in " + name,
-              "Check the errors of its items and the logs of its workers.",
-              Failures.mostFrequent(queue.getFailures()));
-      case "failing" ->
-          new Notice(
-              Severity.CRITICAL,
-              "Most attempts fail in " + name,
-              "Fix the cause of the errors. More workers would not help.",
-              Failures.mostFrequent(queue.getFailures()));
-      case "schedule_blocked" ->
-          new Notice(
-              Severity.CRITICAL,
-              "A schedule of " + name + " is blocked",
-              "Repair or cancel its last run.",
-              EXPLAIN);
-      case "unreadable" ->
-          new Notice(
-              Severity.CRITICAL,
-              "No worker can read a job in " + name,
-              "Deploy code that can read the job, or cancel it.",
-              EXPLAIN);
-      case "steps_failing" ->
-          new Notice(
-              Severity.WARNING,
-              "Steps are failing in " + name,
-              "Fix the cause before the steps run out of attempts.",
-              EXPLAIN);
-      case "join_blocked" ->
-          new Notice(
-              Severity.WARNING,
-              (queue.getBlockedJoins() > 1 ? "Workflows make" : "A workflow makes")
-                  + " no progress in "
-                  + name,
-              "See what blocks the parts, and then repair or cancel the job.",
-              EXPLAIN);
-      case "retrying" ->
-          new Notice(
-              Severity.WARNING,
-              "Items are retrying in " + name,
-              "Fix the cause of the errors, then retry the items or let their back-off end.",
-              Failures.mostFrequent(queue.getFailures()));
-      case "late" ->
-          new Notice(Severity.WARNING, "Items wait long in " + name, "Start more workers.");
-      case "growing" ->
-          new Notice(Severity.CRITICAL, name + " falls behind", "Start more workers.");
-      case "held_back" ->
-          new Notice(
-              Severity.WARNING,
-              "Limits or groups hold items back in " + name,
-              "More workers would not help the items that are held back.");
-      case "behind" ->
-          new Notice(
-              Severity.WARNING,
-              "A subscription of " + name + " is behind",
-              "Check that its queue accepts items, or keep items for longer.");
-      case "paused" ->
-          new Notice(
-              Severity.WARNING,
-              name + " is paused",
-              note.isEmpty() ? "It stays paused until you resume it." : "The note says: " + note);
-      default ->
-          new Notice(Severity.WARNING, name + ": " + queue.getNotices(0), "See querator explain.");
-    };
+    String code = queue.getNotices(0);
+    String detail =
+        switch (code) {
+          case "endpoint_resting", "stuck", "failing", "retrying" ->
+              Failures.mostFrequent(queue.getFailures());
+          case "stalled", "schedule_blocked", "unreadable", "steps_failing", "join_blocked" ->
+              EXPLAIN;
+          default -> "";
+        };
+    String title = queue.getTitle();
+    String advice = queue.getAdvice();
+    if (title.isEmpty()) {
+      title = queue.getQueueName() + ": " + QueueList.notices(queue);
+      advice = EXPLAIN;
+    }
+    if (code.equals("paused") && !queue.getPaused().getNote().isEmpty()) {
+      advice = "The note says: " + queue.getPaused().getNote();
+    }
+    return new Notice(severityOf(code), title, advice, detail.equals(advice) ? "" : detail);
+  }
+
+  /// Merges the reports of nodes that have the same problem.
+  static List<Notice> ofStorages(List<StorageNotice> all) {
+    return all.stream().map(Notice::ofStorage).distinct().toList();
+  }
+
+  private static Notice ofStorage(StorageNotice one) {
+    Severity severity = severityOf(one.getNotice());
+    return one.getTitle().isEmpty()
+        ? new Notice(
+            severity,
+            one.getStorage() + " has the notice '" + one.getNotice() + "'",
+            "The dashboard's page Cluster explains it.")
+        : new Notice(severity, one.getTitle(), one.getAdvice());
+  }
+
+  private static Severity severityOf(String code) {
+    return CRITICAL.contains(code) ? Severity.CRITICAL : Severity.WARNING;
   }
 
   /// Summarizes the notices in one sentence. A blocked workflow is only a warning, but it may never

@@ -21,8 +21,7 @@ final class NoticeTest {
       Path.of("../dashboard/src/main/resources/io/querator/dashboard");
 
   @Test
-  void saysEveryNoticeAsTheDashboardDoes() throws IOException {
-    String problems = Files.readString(DASHBOARD.resolve("problems.js"));
+  void labelsAndRatesEveryNoticeAsTheDashboardDoes() throws IOException {
     Matcher labels =
         Pattern.compile("(\\w+): \\['(dead|warn)', '([^']+)']")
             .matcher(Files.readString(DASHBOARD.resolve("parts.js")));
@@ -31,34 +30,31 @@ final class NoticeTest {
         .isNotEmpty()
         .allSatisfy(label -> {
           QueueOverview queue =
-              QueueOverview.newBuilder()
-                  .setQueueName("${line.queue_name}")
-                  .addNotices(label.group(1))
-                  .build();
+              QueueOverview.newBuilder().setQueueName("mail").addNotices(label.group(1)).build();
           Notice notice = Notice.of(queue);
 
           assertThat(QueueList.notices(queue)).isEqualTo(label.group(3));
           assertThat(notice.severity())
               .isEqualTo(label.group(2).equals("dead") ? Severity.CRITICAL : Severity.WARNING);
-          assertThat(problems).contains(notice.title(), notice.advice());
+          assertThat(notice.title()).as("from an older node").isEqualTo("mail: " + label.group(3));
+          assertThat(notice.advice()).contains("querator explain");
         });
   }
 
   @Test
-  void saysEveryNoticeOfStoragesAsTheDashboardDoes() throws IOException {
+  void ratesEveryNoticeOfStoragesAsTheDashboardDoes() throws IOException {
     Matcher kinds =
-        Pattern.compile(
-                "(?s)([\\w-]+)'?: \\(\\{ storage.*?state: '(\\w+)'.*?title: `(.*?)`.*?advice: '(.*?)'")
+        Pattern.compile("([\\w-]+)'?: \\(.*\\) => \\(\\{\\s+state: '(\\w+)'")
             .matcher(Files.readString(DASHBOARD.resolve("problems.js")));
 
     assertThat(kinds.results())
-        .isNotEmpty()
+        .hasSize(8)
         .allSatisfy(kind -> {
           StorageNotice told =
               StorageNotice.newBuilder()
                   .setNotice(kind.group(1))
-                  .setStorage("${storage}")
-                  .setNode("${nodes}")
+                  .setTitle("title")
+                  .setAdvice("advice")
                   .build();
           Severity severity = kind.group(2).equals("dead") ? Severity.CRITICAL : Severity.WARNING;
 
@@ -67,7 +63,10 @@ final class NoticeTest {
                       QueuesOverviewResponse.newBuilder()
                           .addAllStorageNotices(List.of(told, told))
                           .build()))
-              .containsExactly(new Notice(severity, kind.group(3), kind.group(4)));
+              .containsExactly(new Notice(severity, "title", "advice"));
+          StorageNotice ofOlderNode = told.toBuilder().setStorage("main").clearTitle().build();
+          assertThat(Notice.ofStorages(List.of(ofOlderNode)).getFirst().title())
+              .contains("main", kind.group(1));
         });
   }
 
@@ -77,6 +76,7 @@ final class NoticeTest {
         QueueOverview.newBuilder()
             .setQueueName("videos")
             .addNotices("join_blocked")
+            .setTitle("Workflows make no progress in videos")
             .setBlockedJoins(4)
             .build();
     QueuesOverviewResponse overview =

@@ -108,6 +108,8 @@ class OverviewIT {
         overview(prefix.toUpperCase(Locale.ROOT) + " ~paused", "", "", 0);
     assertThat(names(paused)).containsExactly(prefix + "-c");
     assertThat(paused.getItems(0).getNoticesList()).containsExactly("paused");
+    var onlyPaused = QueuesOverviewRequest.newBuilder().setFilter(prefix + " ~paused").build();
+    assertThat(server.client().overview(onlyPaused).getItems(0).getTitle()).endsWith(" is paused");
     assertThat(paused.getItems(0).getPaused().getNote()).isEqualTo("year end");
     assertThat(paused.getMatching()).isEqualTo(1);
     assertThat(paused.getQueues()).isGreaterThanOrEqualTo(3);
