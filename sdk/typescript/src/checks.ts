@@ -24,14 +24,14 @@ const TOO_LARGE =
 export class Refused extends Error {
   constructor(
     message: string,
-    readonly reason?: string,
+    readonly details: { reason?: string; limit?: string } = {},
   ) {
     super(message);
   }
 }
 
 export function demand(condition: unknown, message: string, reason?: string): void {
-  if (!condition) throw new Refused(message, reason);
+  if (!condition) throw new Refused(message, { reason });
 }
 
 export function checkRequest(name: string, body: string): void {

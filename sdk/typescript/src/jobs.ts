@@ -185,7 +185,7 @@ export async function find(call: MakeCall, fields: Record<string, unknown>): Pro
   try {
     return await call("storage/items.find", fields);
   } catch (error) {
-    if (error instanceof QueratorError && /^invalid storage id; .* does not exist/.test(error.message))
+    if (error instanceof QueratorError && error.reason === "no-item" && !fields.alias)
       return { state: "gone", item: {} };
     throw error;
   }

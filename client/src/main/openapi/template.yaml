@@ -492,6 +492,7 @@ calls:
       The first write of a name wins unless `replace` is set, and the response has the stored value. The queue must have `keep`,
       unless the item already has checkpoints or has waited.
       With `round`, the call starts, advances or ends a loop, or stores a step of its current round.
+      If the item has no room for the step, `details.limit` of the error is `checkpoints`, `bytes` or `loops`.
     requests:
       by-id: {"queue_name":"orders","id":"38j2WTwJsQKcKBGiDlBIgMHJnMb","name":"charge","value":"17"}
     result: The stored checkpoint.
@@ -2069,7 +2070,7 @@ components:
             unknown-queue:
               value: {"code": 400, "code_text": "Bad Request", "message": "queue does not exist; no such queue named 'email'", "details": {"reason": "no-queue"}}
             not-leased:
-              value: {"code": 400, "code_text": "Bad Request", "message": "item(s) cannot be completed; '38j2WTwJsQKcKBGiDlBIgMHJnMb' is not marked as leased", "details": {"ids": "38j2WTwJsQKcKBGiDlBIgMHJnMb"}}
+              value: {"code": 400, "code_text": "Bad Request", "message": "item(s) cannot be completed; '38j2WTwJsQKcKBGiDlBIgMHJnMb' is not marked as leased", "details": {"reason": "not-leased", "ids": "38j2WTwJsQKcKBGiDlBIgMHJnMb"}}
         application/protobuf:
           schema: {$ref: '#/components/schemas/Protobuf'}
           x-protobuf-message: querator.Reply
@@ -2352,6 +2353,9 @@ components:
     foreign-host: With 403. The header `Host` is not a name of the node.
     public-address: With 403. The node is open to private addresses only.
     too-old: With 400. A node of the cluster is too old for what the request wants. Finish the upgrade.
+    no-item: With 400. The queue has no item with this id or alias.
+    not-leased: With 400. The item exists, but is not leased.
+    no-keep: With 400. The call needs a queue with `keep`.
   schemas:
     Protobuf:
       type: string

@@ -59,12 +59,14 @@ class FakeCheckpoints:
         require(
             not is_new or self._counts[signal] < RECORDS_MAX,
             "name is invalid; an item can have up to 10,000 checkpoints",
+            limit="checkpoints",
         )
         # The step that crosses the limit is stored, because it has already run.
         needed = growth if signal else 1
         require(
             growth <= 0 or self._bytes[signal] + needed <= BYTES_MAX,
             "value is invalid; the checkpoints of an item can have up to 16 MiB",
+            limit="bytes",
         )
         self._counts[signal] += is_new
         self._bytes[signal] += growth
@@ -78,7 +80,7 @@ class FakeCheckpoints:
         try:
             return answered(self.write(fields))
         except RefusedError as error:
-            raise QueratorError(str(error), 400) from None
+            raise QueratorError(str(error), 400, details=error.details) from None
 
 
 def answered(answer: Json) -> "Future[Json]":

@@ -50,7 +50,9 @@ class FakeJobCalls:
     def _existing(self, queue: str, fields: Json) -> FakeJob:
         if job := self._jobs.find(queue, fields):
             return job
-        raise RefusedError(f"invalid storage id; '{fields.get('alias') or fields['id']}' does not exist")
+        raise RefusedError(
+            f"invalid storage id; '{fields.get('alias') or fields['id']}' does not exist", "no-item"
+        )
 
     def _find(self, queue: str, fields: Json) -> Json:
         job = self._existing(queue, fields)

@@ -92,6 +92,7 @@ class FakeJobs:
         require(
             self.keeps(queue),
             f"queue '{queue}' keeps no items; give it the setting 'keep', such as keep=86400",
+            reason="no-keep",
         )
 
     def dead_queue(self, queue: str) -> str:

@@ -126,8 +126,7 @@ class FakeQueue(httpx.AsyncBaseTransport, httpx.BaseTransport):
                     self._jobs.require_queue(queue)
                 return httpx.Response(200, json=call(queue, fields))
         except RefusedError as error:
-            details = {"reason": error.reason} if error.reason else {}
-            return httpx.Response(400, json={"code": 400, "message": str(error), "details": details})
+            return httpx.Response(400, json={"code": 400, "message": str(error), "details": error.details})
 
     def _produce(self, queue: str, fields: Json) -> Json:
         check_produce(fields)

@@ -117,7 +117,7 @@ async def find_job(call: MakeCall, job: Json) -> JobInfo:
     try:
         answer = await call("storage/items.find", job)
     except QueratorError as error:
-        if error.code != 400 or error.reason == "no-queue" or "' does not exist" not in str(error):
+        if error.reason != "no-item":
             raise
         return JobInfo(job.get("id", ""), "gone")
     item = answer["item"]

@@ -22,14 +22,14 @@ _TOO_LARGE = (
 class RefusedError(Exception):
     """A node would respond with 400 and this message."""
 
-    def __init__(self, message: str, reason: str = "") -> None:
+    def __init__(self, message: str, reason: str = "", **details: str) -> None:
         super().__init__(message)
-        self.reason = reason
+        self.details = details | ({"reason": reason} if reason else {})
 
 
-def require(condition: object, message: str) -> None:
+def require(condition: object, message: str, **details: str) -> None:
     if not condition:
-        raise RefusedError(message)
+        raise RefusedError(message, **details)
 
 
 def check_request(queue: str, size: int) -> None:

@@ -94,7 +94,7 @@ class Settler:
         try:
             details = (await self._connection.repeat(call, deadline, leases[0].patience)).get("details", {})
         except QueratorError as error:
-            is_lost = "ids" in error.details or str(error).startswith("item(s) cannot be split")
+            is_lost = "ids" in error.details or error.reason == "not-leased"
             if call.name != "queue.split" or not is_lost:
                 raise
             details = {**error.details, "ids": leases[0].item.id}

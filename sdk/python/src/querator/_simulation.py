@@ -216,7 +216,7 @@ class Simulation:
             try:
                 self._jobs.require_keep(job.queue)
             except RefusedError as error:
-                raise QueratorError(str(error), 400) from None
+                raise QueratorError(str(error), 400, details=error.details) from None
             answer = job.checkpoints.send(call, fields)
             if self._compare_replays and call == "queue.checkpoint":
                 self._histories[job.checkpoints].note_write(fields, answer.result())

@@ -15,7 +15,7 @@ from typing import TYPE_CHECKING, Any, NoReturn, TypeVar
 from ._attempt import Suspended, running_item, shielded
 from ._caught_errors import CaughtErrors
 from ._error_text import leaves_of
-from ._errors import QueratorError
+from ._errors import QueratorError, exceeds_limit
 from ._journal import FRESH, LOOP_PREFIX, ROUND_PREFIX, Journal, Json, Key, Round, prefixed
 from ._log import warn_of
 from ._parts import read_value
@@ -29,8 +29,6 @@ if TYPE_CHECKING:
     from ._items import Item
 
 T = TypeVar("T")
-
-_LIMIT_ERRORS = ("name is invalid;", "value is invalid;")
 
 
 class RunningStep:
@@ -303,7 +301,7 @@ class StepCall:
                 self.item.raise_if_cancelled()
                 if not isinstance(error, QueratorError):
                     raise
-                if str(error).startswith(_LIMIT_ERRORS):
+                if exceeds_limit(error):
                     self.reject_unstorable(name, error)
                 self.fail(error)
 

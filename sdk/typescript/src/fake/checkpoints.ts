@@ -1,5 +1,5 @@
 import { Buffer } from "node:buffer";
-import { CHECKPOINT_BYTES_MAX, CHECKPOINTS_MAX, checkName, demand } from "../checks.js";
+import { CHECKPOINT_BYTES_MAX, CHECKPOINTS_MAX, checkName, demand, Refused } from "../checks.js";
 import type { Checkpoint, QueueCheckpointRequest } from "../messages.js";
 
 const OPEN_LOOPS_MAX = 64;
@@ -45,10 +45,8 @@ export class FakeCheckpoints {
   #advance(loop: string, before: Checkpoint | undefined, round: number): void {
     demand(round === (before?.round ?? 0) + 1, "round is invalid; a loop cannot skip a round");
     const open = this.list().filter((each) => each.round && !each.loop && !each.finished);
-    demand(
-      before ?? open.length < OPEN_LOOPS_MAX,
-      `name is invalid; an item can have ${OPEN_LOOPS_MAX} unfinished loops`,
-    );
+    if (!before && open.length >= OPEN_LOOPS_MAX)
+      throw new Refused(`name is invalid; an item can have ${OPEN_LOOPS_MAX} unfinished loops`, { limit: "loops" });
     for (const [key, stored] of this.#records) {
       if (stored.loop !== loop) continue;
       this.#count(stored, -1);
@@ -61,7 +59,10 @@ export class FakeCheckpoints {
     const { count, bytes } = this.#usageOf(stored);
     const hasBytes = bytes < CHECKPOINT_BYTES_MAX;
     const fits = before ? hasBytes || sizeOf(stored) <= sizeOf(before) : hasBytes && count < CHECKPOINTS_MAX;
-    demand(fits, "value is invalid; an item can have 10000 checkpoints of 16 MiB in all, and as many signals");
+    if (fits) return;
+    throw new Refused("value is invalid; an item can have 10000 checkpoints of 16 MiB in all, and as many signals", {
+      limit: hasBytes ? "checkpoints" : "bytes",
+    });
   }
 
   #count(stored: Checkpoint, sign: 1 | -1): void {

@@ -42,7 +42,7 @@ export class JobCalls {
 
   #existing(fields: JobFields): FakeJob {
     const job = this.store.find(fields);
-    demand(job, `invalid storage id; '${fields.alias ?? fields.id}' does not exist`);
+    demand(job, `invalid storage id; '${fields.alias ?? fields.id}' does not exist`, "no-item");
     return job!;
   }
 

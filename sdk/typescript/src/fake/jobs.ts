@@ -169,7 +169,7 @@ export class FakeStore {
   }
 
   checkKeeps(queue: string): void {
-    demand(this.keeps(queue), `queue keeps nothing; set keep on '${queue}'`);
+    demand(this.keeps(queue), `queue keeps nothing; set keep on '${queue}'`, "no-keep");
   }
 
   checkAccepts(queue: string, item: QueueProduceItem): void {

@@ -120,7 +120,7 @@ export class FakeQueue {
       return Response.json(call(fields));
     } catch (error) {
       if (!(error instanceof Refused)) throw error;
-      return Response.json({ code: 400, message: error.message, details: { reason: error.reason } }, { status: 400 });
+      return Response.json({ code: 400, message: error.message, details: error.details }, { status: 400 });
     }
   }
 

@@ -98,7 +98,8 @@ export class Settler {
       noteCancelled(leases, answer.details?.cancelled?.split(","));
       return answer.details?.ids?.split(",") ?? [];
     } catch (error) {
-      if (!(error instanceof QueratorError) || !error.message.startsWith("item(s) cannot be split")) throw error;
+      if (!(error instanceof QueratorError) || call.name !== "queue.split" || error.reason !== "not-leased")
+        throw error;
       noteCancelled(leases, error.details.cancelled?.split(","));
       return [leases[0]!.item.id];
     }

@@ -1,7 +1,7 @@
 import { Buffer } from "node:buffer";
 import { listCheckpoints } from "../checkpoints.js";
 import { CHECKPOINT_BYTES_MAX, CHECKPOINTS_MAX } from "../checks.js";
-import { QueratorError } from "../errors.js";
+import { exceedsLimit } from "../errors.js";
 import type { Item } from "../items.js";
 import type { Checkpoint, QueueCheckpointRequest, QueueLeaseItem } from "../messages.js";
 import { describe } from "../verdicts.js";
@@ -116,8 +116,4 @@ export class Records {
     this.#usage.count += sign;
     this.#usage.bytes += sign * Buffer.byteLength(stored.value ?? "");
   }
-}
-
-function exceedsLimit(error: unknown): boolean {
-  return error instanceof QueratorError && /^(name|value) is invalid;/.test(error.message);
 }

@@ -212,6 +212,10 @@ public final class Refusals {
         RefusalCode.NO_QUEUE, "queue does not exist; no such queue named '" + name + "'");
   }
 
+  public static ReplyException noItem(String id) {
+    return invalid(RefusalCode.NO_ITEM, "invalid storage id; '" + id + "' does not exist");
+  }
+
   public static ReplyException exists(String name) {
     return invalid(RefusalCode.QUEUE_EXISTS, "invalid queue; '" + name + "' already exists");
   }

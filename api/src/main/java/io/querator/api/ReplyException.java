@@ -52,6 +52,13 @@ public class ReplyException extends RuntimeException {
     return new ReplyException(ReplyCode.RETRY_REQUEST, message, details);
   }
 
+  /// Returns the same error with further details.
+  public ReplyException with(Map<String, String> more) {
+    Map<String, String> all = new LinkedHashMap<>(details);
+    all.putAll(more);
+    return new ReplyException(code, text(), all);
+  }
+
   /// Returns the machine-readable reason, or empty if the error has none.
   public Optional<RefusalCode> why() {
     return RefusalCode.of(details, text());

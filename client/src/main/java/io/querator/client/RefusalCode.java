@@ -5,6 +5,7 @@ import static java.util.Objects.requireNonNull;
 import java.util.Arrays;
 import java.util.Map;
 import java.util.Optional;
+import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /// The machine-readable reason why a request failed. Programs should check it instead of the
@@ -65,23 +66,29 @@ public enum RefusalCode {
   /// The node is open to private addresses only.
   PUBLIC_ADDRESS("public-address"),
   /// A node of the cluster runs a version that does not support the request.
-  TOO_OLD("too-old");
+  TOO_OLD("too-old"),
+  /// The queue has no item with this id or alias.
+  NO_ITEM("no-item", "invalid (storage id|alias); '.*' does not exist"),
+  /// The item exists, but is not leased.
+  NOT_LEASED("not-leased", "item\\(s\\) cannot be \\w+; '.*' is not marked as leased"),
+  /// The call needs a queue with `keep`.
+  NO_KEEP("no-keep", "queue keeps nothing");
 
   /// The key in the details of an answer whose value is the [#text()] of a code.
   public static final String DETAIL = "reason";
 
   private final String text;
-  private final @Nullable String beginning;
+  private final @Nullable Pattern beginning;
 
   RefusalCode(String text) {
     this(text, null);
   }
 
-  /// @param beginning the message prefix that identifies this reason in version 0.1.0, whose nodes
-  ///   send no code
+  /// @param beginning a pattern for the start of the message, for nodes that are older than the
+  ///   code
   RefusalCode(String text, @Nullable String beginning) {
     this.text = requireNonNull(text, "text");
-    this.beginning = beginning;
+    this.beginning = beginning == null ? null : Pattern.compile(beginning, Pattern.DOTALL);
   }
 
   /// Returns the name that responses use for this code.
@@ -98,6 +105,6 @@ public enum RefusalCode {
   }
 
   private boolean begins(String message) {
-    return beginning != null && message.startsWith(beginning);
+    return beginning != null && beginning.matcher(message).lookingAt();
   }
 }

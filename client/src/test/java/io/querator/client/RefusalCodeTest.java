@@ -17,7 +17,7 @@ class RefusalCodeTest {
         .contains(code);
   }
 
-  /// Nodes of the first version give no code.
+  /// A node that is older than a code sends only the message.
   @ParameterizedTest
   @CsvSource(
       delimiter = '|',
@@ -35,6 +35,10 @@ class RefusalCodeTest {
         "NO_DEAD_QUEUE | dead_queue does not exist; 'a' was not found, create it first",
         "QUEUE_EXISTS | invalid queue; 'a' already exists",
         "DUPLICATE_CLIENT | duplicate client id; a client cannot make multiple leased requests",
+        "NO_ITEM | invalid storage id; 'a' does not exist",
+        "NO_ITEM | invalid alias; 'a' does not exist",
+        "NOT_LEASED | item(s) cannot be split; 'a' is not marked as leased",
+        "NO_KEEP | queue keeps nothing; set keep on 'a'",
         "NO_LEADER | cluster has no leader; try again later",
         "QUOTA | namespace quota exceeded; 'shop' allows 10 items, try again later"
       })

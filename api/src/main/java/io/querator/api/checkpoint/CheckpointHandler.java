@@ -76,10 +76,7 @@ final class CheckpointHandler implements CallHandler<QueueCheckpointRequest, Che
     PartitionSlot slot = queue.partition(id.partition());
     if (slot == null) {
       throw CheckpointUse.orKeepsNothing(
-          queue,
-          Refusals.invalid(
-              CheckpointMessages.missing(request.getId()).text(),
-              Map.of(RefusedIds.DETAIL, request.getId())));
+          queue, Refusals.noItem(request.getId()).with(Map.of(RefusedIds.DETAIL, request.getId())));
     }
     return partition.on(queue, slot, request, context, timeout);
   }

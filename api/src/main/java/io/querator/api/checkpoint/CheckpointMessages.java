@@ -8,6 +8,7 @@ import io.querator.queue.budget.MemoryPool;
 import io.querator.queue.budget.Reservation;
 import io.querator.queue.checkpoint.WriteResult;
 import io.querator.storage.state.checkpoint.CheckpointRecord;
+import java.util.Map;
 import java.util.Optional;
 
 /// Converts checkpoints and the results of writes to responses.
@@ -41,15 +42,18 @@ final class CheckpointMessages {
       }
       case WriteResult.Refused.OUTDATED_ID -> Optional.empty();
       case WriteResult.Refused.TOO_MANY ->
-          throw Refusals.invalid(
+          throw overLimit(
+              "checkpoints",
               "name is invalid; an item cannot have more than '%s' checkpoints or signals"
                   .formatted(WriteResult.JOB_CHECKPOINTS_MAX));
       case WriteResult.Refused.TOO_LARGE ->
-          throw Refusals.invalid(
+          throw overLimit(
+              "bytes",
               "value is invalid; the checkpoints or signals of an item cannot exceed '%s' bytes"
                   .formatted(WriteResult.JOB_BYTES_MAX));
       case WriteResult.Refused.TOO_MANY_LOOPS ->
-          throw Refusals.invalid(
+          throw overLimit(
+              "loops",
               "name is invalid; an item cannot have more than '%s' unfinished loops"
                   .formatted(WriteResult.JOB_LOOPS_MAX));
       case WriteResult.Refused.WRONG_ROUND ->
@@ -59,7 +63,9 @@ final class CheckpointMessages {
     };
   }
 
-  static ReplyException missing(String id) {
-    return Refusals.invalid("invalid storage id; '" + id + "' does not exist");
+  /// This error must have no `reason`. That is how `querator checkpoint once` recognizes a limit,
+  /// also in released versions, and it would otherwise repeat its step in every attempt.
+  private static ReplyException overLimit(String limit, String message) {
+    return Refusals.invalid(message, Map.of("limit", limit));
   }
 }

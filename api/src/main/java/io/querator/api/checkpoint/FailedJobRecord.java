@@ -26,7 +26,7 @@ record FailedJobRecord(Lookup lookup, String handler, String origin) {
 
   /// @param id the origin or the current id of the handler's job
   static FailedJobRecord of(Lookup lookup, ItemId id) {
-    ListedItem job = lookup.read(id).orElseThrow(() -> CheckpointMessages.missing(id.toString()));
+    ListedItem job = lookup.read(id).orElseThrow(() -> Refusals.noItem(id.toString()));
     ItemExtra extra = job.item().extra();
     if (extra.chain().failedJob() == null) {
       throw Refusals.invalid(

@@ -84,7 +84,7 @@ final class ListCheckpointsHandler
 
     // A worker's id names the job's partition, so most calls need no lookup across partitions.
     PartitionSlot named = queue.partition(id.partition());
-    ReplyException missing = CheckpointMessages.missing(request.getId());
+    ReplyException missing = Refusals.noItem(request.getId());
     if (named != null) {
       try {
         return partition.on(queue, named, request, context, TIMEOUT);
@@ -201,7 +201,7 @@ final class ListCheckpointsHandler
         JobRoutes.value(slot.index(), service.jobs().in(queue, slot, deadline).locate(List.of(id)))
             .get(id);
     if (job == null) {
-      throw CheckpointMessages.missing(id.toString());
+      throw Refusals.noItem(id.toString());
     }
     return indexOf(queue, slot, job.origin().toString(), deadline);
   }

@@ -70,7 +70,7 @@ final class SignalHandler implements CallHandler<QueueSignalRequest, Checkpoint>
     if (request.getAlias().isEmpty()) {
       ItemId id = ItemSearches.id(request.getId());
       Supplier<ReplyException> missing =
-          () -> CheckpointUse.orKeepsNothing(queue, CheckpointMessages.missing(request.getId()));
+          () -> CheckpointUse.orKeepsNothing(queue, Refusals.noItem(request.getId()));
       if (jobs.needsLookup(queue)) {
         Job job =
             Optional.ofNullable(jobs.locate(queue, List.of(id), context, timeout).get(id))
@@ -118,7 +118,7 @@ final class SignalHandler implements CallHandler<QueueSignalRequest, Checkpoint>
               ? found
               : JobRoutes.value(slot.index(), jobs.locate(List.of(id))).get(id);
       if (job == null) {
-        throw CheckpointMessages.missing(request.getId());
+        throw Refusals.noItem(request.getId());
       }
       id = job.origin();
       var command =

@@ -3,6 +3,7 @@ package io.querator.api.field;
 import io.querator.api.Refusals;
 import io.querator.client.GoDuration;
 import io.querator.client.Limits;
+import io.querator.client.RefusalCode;
 import io.querator.client.message.QueueInfo;
 import io.querator.storage.Micros;
 import io.querator.storage.catalog.KeepRule;
@@ -64,7 +65,8 @@ public final class KeepFields {
 
   public static void checkKeeps(String queue, KeepRule rule) {
     if (!rule.keeps()) {
-      throw Refusals.invalid("queue keeps nothing; set keep on '" + queue + "'");
+      throw Refusals.invalid(
+          RefusalCode.NO_KEEP, "queue keeps nothing; set keep on '" + queue + "'");
     }
   }
 }

@@ -3,6 +3,7 @@ package io.querator.api.field;
 import io.querator.api.Refusals;
 import io.querator.api.ReplyException;
 import io.querator.api.codec.Hint;
+import io.querator.client.RefusalCode;
 import io.querator.queue.ItemId;
 import io.querator.queue.LeaseCommand;
 import io.querator.queue.Outcome;
@@ -57,13 +58,13 @@ public record RefusedIds(ItemReader items) {
     if (malformed.isEmpty()) {
       return ids;
     }
-    Map<String, String> others = wrong(request, ids);
+    Map<String, ReplyException> others = wrong(request, ids);
     List<String> all =
         texts.stream()
             .distinct()
             .filter(text -> malformed.containsKey(text) || others.containsKey(text))
             .toList();
-    throw refusal(malformed.values().iterator().next(), all, MALFORMED);
+    throw refusal(Refusals.invalid(malformed.values().iterator().next()), all, MALFORMED);
   }
 
   public static String malformed(String text, ItemId.MalformedException e) {
@@ -73,20 +74,17 @@ public record RefusedIds(ItemReader items) {
   /// Returns the error that explains why a partition has rejected the ids in `refused`, which were
   /// not leased.
   public ReplyException explain(Request request, List<ItemId> refused) {
-    Map<String, String> wrong = wrong(request, refused);
+    Map<String, ReplyException> wrong = wrong(request, refused);
     List<String> ids = refused.stream().map(ItemId::toString).distinct().toList();
     // If all of them are leased by now, they were still not leased when the partition checked.
-    String message =
+    ReplyException first =
         ids.stream()
             .filter(wrong::containsKey)
             .findFirst()
             .map(wrong::get)
             .orElseGet(() -> notLeased(request, ids.getFirst()));
     List<String> cancelled = cancelled(request, refused);
-    ReplyException refusal = refusal(message, ids, cancelled.isEmpty() ? LATE : CANCELLED);
-    Map<String, String> details = new LinkedHashMap<>(refusal.details());
-    details.putAll(detailOf(cancelled));
-    return new ReplyException(refusal.code(), refusal.text(), details);
+    return refusal(first, ids, cancelled.isEmpty() ? LATE : CANCELLED).with(detailOf(cancelled));
   }
 
   /// Returns those of the `lost` ids that were cancelled, as far as the partition remembers.
@@ -109,23 +107,21 @@ public record RefusedIds(ItemReader items) {
     return cancelled.isEmpty() ? Map.of() : Map.of("cancelled", String.join(",", cancelled));
   }
 
-  private static ReplyException refusal(String message, List<String> ids, Hint hint) {
-    Map<String, String> details = new LinkedHashMap<>(hint.details());
-    details.put(DETAIL, String.join(",", ids));
-    return Refusals.invalid(message, details);
+  private static ReplyException refusal(ReplyException first, List<String> ids, Hint hint) {
+    return first.with(hint.details()).with(Map.of(DETAIL, String.join(",", ids)));
   }
 
-  /// Returns an error message for each id that is not leased. The map is empty if the partition
-  /// cannot be asked.
-  private Map<String, String> wrong(Request request, List<ItemId> ids) {
+  /// Returns an error for each id that is not leased. The map is empty if the partition cannot be
+  /// asked.
+  private Map<String, ReplyException> wrong(Request request, List<ItemId> ids) {
     Outcome<List<ItemState>> outcome =
         items.states(request.queue(), request.slot(), ids, request.deadline());
-    Map<String, String> wrong = new LinkedHashMap<>();
+    Map<String, ReplyException> wrong = new LinkedHashMap<>();
     if (outcome instanceof Outcome.Done<List<ItemState>>(var states)) {
       for (int i = 0; i < ids.size(); i++) {
         String id = ids.get(i).toString();
         switch (states.get(i)) {
-          case UNKNOWN -> wrong.put(id, "invalid storage id; '" + id + "' does not exist");
+          case UNKNOWN -> wrong.put(id, Refusals.noItem(id));
           case NOT_LEASED -> wrong.put(id, notLeased(request, id));
           case LEASED -> {}
         }
@@ -134,7 +130,9 @@ public record RefusedIds(ItemReader items) {
     return wrong;
   }
 
-  private static String notLeased(Request request, String id) {
-    return "item(s) cannot be " + request.verb() + "; '" + id + "' is not marked as leased";
+  private static ReplyException notLeased(Request request, String id) {
+    return Refusals.invalid(
+        RefusalCode.NOT_LEASED,
+        "item(s) cannot be " + request.verb() + "; '" + id + "' is not marked as leased");
   }
 }

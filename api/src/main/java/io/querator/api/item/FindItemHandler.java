@@ -12,6 +12,7 @@ import io.querator.api.outbox.AfterOutbox;
 import io.querator.api.route.PartitionCall;
 import io.querator.api.route.Routes;
 import io.querator.client.Call;
+import io.querator.client.RefusalCode;
 import io.querator.client.message.QueueItem;
 import io.querator.client.message.StorageItemsFindRequest;
 import io.querator.queue.ItemId;
@@ -61,8 +62,10 @@ public final class FindItemHandler implements CallHandler<StorageItemsFindReques
     ServedQueue queue = queues.find(request.getQueueName(), context.access());
     if (!request.getAlias().isEmpty()) {
       return locateAndRead(queue, request, context)
-          .orElseThrow(
-              () -> Refusals.invalid("invalid alias; '" + request.getAlias() + "' does not exist"));
+          .orElseThrow(() ->
+              Refusals.invalid(
+                  RefusalCode.NO_ITEM,
+                  "invalid alias; '" + request.getAlias() + "' does not exist"));
     }
     ItemId id = ItemSearches.id(request.getId());
     Optional<QueueItem> found =
@@ -72,8 +75,7 @@ public final class FindItemHandler implements CallHandler<StorageItemsFindReques
                 .map(slot -> partition.on(queue, slot, request, context, timeout(request)))
                 .filter(QueueItem::hasItem)
                 .findFirst();
-    return found.orElseThrow(
-        () -> Refusals.invalid("invalid storage id; '" + id + "' does not exist"));
+    return found.orElseThrow(() -> Refusals.noItem(id.toString()));
   }
 
   /// Starts again if the job moves between the two steps.

@@ -97,7 +97,7 @@ public final class PartsHandler implements CallHandler<QueuePartsRequest, QueueP
 
   /// An empty list would look like the end of the parts, and a handler would use only some of them.
   static ReplyException missing(ItemId id) {
-    return Refusals.invalid("invalid storage id; '" + id + "' does not exist");
+    return Refusals.noItem(id.toString());
   }
 
   /// The filters apply after the permissions, so that `skipped` reveals nothing about an error.

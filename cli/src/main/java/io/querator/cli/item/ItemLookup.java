@@ -6,6 +6,7 @@ import io.querator.cli.shell.Output;
 import io.querator.client.Call;
 import io.querator.client.QueratorClient;
 import io.querator.client.QueratorException;
+import io.querator.client.RefusalCode;
 import io.querator.client.message.QueueItem;
 import io.querator.client.message.StorageItemsFindRequest;
 import java.util.ArrayList;
@@ -18,14 +19,14 @@ public record ItemLookup(QueratorClient client, String queue) {
   /// @return empty if the queue has no such item
   public Optional<QueueItem> find(String id) {
     var request = StorageItemsFindRequest.newBuilder().setQueueName(queue).setId(id);
-    return find(id, () -> client.findItem(request.build()));
+    return ifFound(() -> client.findItem(request.build()));
   }
 
-  private static Optional<QueueItem> find(String name, Supplier<QueueItem> call) {
+  private static Optional<QueueItem> ifFound(Supplier<QueueItem> call) {
     try {
       return Optional.of(call.get());
     } catch (QueratorException e) {
-      if (String.valueOf(e.getMessage()).contains("'" + name + "' does not exist")) {
+      if (e.is(RefusalCode.NO_ITEM)) {
         return Optional.empty();
       }
       throw e;
@@ -38,7 +39,7 @@ public record ItemLookup(QueratorClient client, String queue) {
     var request = StorageItemsFindRequest.newBuilder().setQueueName(queue).setAlias(alias);
     Supplier<QueueItem> call =
         () -> calls.send(Call.STORAGE_ITEMS_FIND, after -> request.setAfterOutbox(after).build());
-    Optional<QueueItem> found = find(alias, call);
+    Optional<QueueItem> found = ifFound(call);
     if (found.isEmpty()) {
       calls.requireOutboxChecked();
       throw new CommandFailure(ExitStatus.FAILED, queue + " has no item with the alias " + alias);

@@ -7,7 +7,7 @@ import io.querator.client.Call;
 import io.querator.client.GoDuration;
 import io.querator.client.QueratorClient;
 import io.querator.client.QueratorException;
-import io.querator.client.ReplyCode;
+import io.querator.client.RefusalCode;
 import io.querator.client.message.Checkpoint;
 import io.querator.client.message.QueueCancelRequest;
 import io.querator.client.message.QueueCancelResponse;
@@ -235,7 +235,7 @@ public final class Job<R> implements JobHandle {
       checkKind(found);
       return found;
     } catch (QueratorException e) {
-      if (!isInvalid(e) || !name.alias().isEmpty()) {
+      if (!(e.is(RefusalCode.NO_KEEP) || e.is(RefusalCode.NO_ITEM)) || !name.alias().isEmpty()) {
         throw e;
       }
       return findWithoutKeep();
@@ -247,15 +247,11 @@ public final class Job<R> implements JobHandle {
       return client.findItem(
           StorageItemsFindRequest.newBuilder().setQueueName(queue).setId(name.id()).build());
     } catch (QueratorException e) {
-      if (!isInvalid(e) || !String.valueOf(e.getMessage()).endsWith("does not exist")) {
+      if (!e.is(RefusalCode.NO_ITEM)) {
         throw e;
       }
       return QueueItem.newBuilder().setState("gone").build();
     }
-  }
-
-  private static boolean isInvalid(QueratorException failure) {
-    return failure.code() == ReplyCode.BAD_REQUEST.code() && failure.refusal().isEmpty();
   }
 
   /// Cancels the job and its parts. Repeating this is safe.

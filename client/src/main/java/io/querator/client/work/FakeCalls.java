@@ -9,6 +9,7 @@ import io.querator.client.LocalCalls;
 import io.querator.client.QueratorClient;
 import io.querator.client.QueratorException;
 import io.querator.client.QueueDeclaration;
+import io.querator.client.RefusalCode;
 import io.querator.client.ReplyCode;
 import io.querator.client.message.FailureHandler;
 import io.querator.client.message.QueueCancelRequest;
@@ -187,7 +188,8 @@ final class FakeCalls implements LocalCalls {
         .find(id, alias)
         .orElseThrow(() ->
             new QueratorException(
-                "invalid storage id; '" + id + alias + "' does not exist", Map.of()));
+                "invalid storage id; '" + id + alias + "' does not exist",
+                Map.of(RefusalCode.DETAIL, RefusalCode.NO_ITEM.text())));
   }
 
   private QueuesPutResponse putQueue(QueuesPutRequest request) {

@@ -1,5 +1,6 @@
 package io.querator.client.work;
 
+import io.querator.client.QueratorException;
 import io.querator.client.Text;
 import io.querator.client.message.Checkpoint;
 import io.querator.client.message.QueueCheckpointRequest;
@@ -82,11 +83,15 @@ final class FakeCheckpoints {
     }
     Usage usage = usageOf(checkpoint);
     boolean hasRoom = usage.bytes < Records.TOTAL_BYTES_MAX;
-    ProduceChecks.require(
+    boolean fits =
         before == null
             ? hasRoom && usage.count < Records.COUNT_MAX
-            : hasRoom || bytes(checkpoint) <= bytes(before),
-        "a job can have at most 10,000 checkpoints and 16 MiB");
+            : hasRoom || bytes(checkpoint) <= bytes(before);
+    if (!fits) {
+      throw new QueratorException(
+          "a job can have at most 10,000 checkpoints and 16 MiB",
+          Map.of("limit", hasRoom ? "checkpoints" : "bytes"));
+    }
     put(checkpoint);
     return checkpoint.toBuilder().setCreated(true).build();
   }

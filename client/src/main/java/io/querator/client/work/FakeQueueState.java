@@ -5,6 +5,8 @@ import static java.util.Objects.requireNonNull;
 import com.google.protobuf.Timestamp;
 import io.querator.client.GoDuration;
 import io.querator.client.Limits;
+import io.querator.client.QueratorException;
+import io.querator.client.RefusalCode;
 import io.querator.client.message.FailureHandler;
 import io.querator.client.message.QueueInfo;
 import io.querator.client.message.QueueLeaseItem;
@@ -61,8 +63,11 @@ final class FakeQueueState {
   }
 
   void checkKeeps(String feature) {
-    ProduceChecks.require(
-        keeps(), feature + " need a queue with 'keep'; set it for the queue '" + name + "'");
+    if (!keeps()) {
+      throw new QueratorException(
+          feature + " need a queue with 'keep'; set it for the queue '" + name + "'",
+          Map.of(RefusalCode.DETAIL, RefusalCode.NO_KEEP.text()));
+    }
   }
 
   void checkAlias(QueueProduceItem item) {

@@ -36,7 +36,7 @@ final class Records {
 
   private static final Duration WRITE_PAUSE = Duration.ofMillis(200);
 
-  /// How a node refuses a checkpoint that exceeds a limit. Any other refusal may be temporary.
+  /// How a node before 0.6.0, which sends no `details.limit`, refuses a checkpoint over a limit.
   private static final Pattern EXCEEDS_LIMIT = Pattern.compile("(name|value) is invalid;");
 
   private final Attempt attempt;
@@ -241,7 +241,9 @@ final class Records {
       return checkpoint;
     } catch (QueratorException e) {
       boolean exceedsLimit =
-          e.isFromNode() && EXCEEDS_LIMIT.matcher(String.valueOf(e.getMessage())).lookingAt();
+          e.details().containsKey("limit")
+              || (e.isFromNode()
+                  && EXCEEDS_LIMIT.matcher(String.valueOf(e.getMessage())).lookingAt());
       throw exceedsLimit ? unstorable(request.getName(), e) : attempt.fail(e);
     } catch (RuntimeException e) {
       throw attempt.fail(e);

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.querator.cluster.Release;
 import java.util.List;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
 
@@ -45,6 +46,20 @@ class CheckpointBatchTest {
     }
     assertThat(names(good)).containsExactly("first", "last");
     assertThat(names(released)).isEmpty();
+  }
+
+  /// The released `querator checkpoint once` would repeat its step if this error had a reason.
+  @Test
+  void namesALimitWithoutGivingAReason() {
+    String job = running();
+
+    JsonNode results =
+        batch(
+            IntStream.rangeClosed(0, 64)
+                .mapToObj(i -> entry(job, "'round':1,'name':'" + i + "'"))
+                .toArray(String[]::new));
+
+    assertThat(results.at("/64/error/details")).hasToString("{\"limit\":\"loops\"}");
   }
 
   @Test

@@ -12,7 +12,9 @@ import io.querator.client.message.Reply;
 import io.querator.client.message.StorageItem;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
@@ -57,9 +59,10 @@ class CompleteRetryIT {
       Reply refused = queue.complete(0, List.of(good.get(0), bad, good.get(1))).reply();
 
       assertThat(refused.getCode()).isEqualTo(400);
-      assertThat(refused.getDetailsMap())
-          .containsOnlyKeys("ids", "advice")
-          .containsEntry("ids", bad);
+      Map<String, String> details = new HashMap<>(refused.getDetailsMap());
+      assertThat(details.remove("reason"))
+          .isEqualTo(Map.of(queued, "not-leased", Contract.FOREIGN_ID, "no-item").get(bad));
+      assertThat(details).containsOnlyKeys("ids", "advice").containsEntry("ids", bad);
       assertThat(queue.stats(0).getTotalLeased()).isEqualTo(2);
     }
     assertThat(queue.complete(0, good).status()).isEqualTo(200);
@@ -276,7 +279,8 @@ class CompleteRetryIT {
     assertThat(answer.reply().getMessage())
         .isEqualTo("item(s) cannot be retried; '" + queued + "' is not marked as leased");
     assertThat(answer.reply().getDetailsMap())
-        .containsOnlyKeys("ids", "advice")
+        .containsOnlyKeys("reason", "ids", "advice")
+        .containsEntry("reason", "not-leased")
         .containsEntry("ids", queued);
     assertThat(queue.complete(0, ids).status()).isEqualTo(200);
   }

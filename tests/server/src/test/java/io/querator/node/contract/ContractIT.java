@@ -174,6 +174,9 @@ class ContractIT {
     assertThat(answer.header("Content-Type")).isEqualTo(accept.type());
     assertThat(answer.header("X-Content-Type-Options")).isEqualTo("nosniff");
     if (reply.getMessage().startsWith("invalid storage id") || reply.getMessage().contains("(s)")) {
+      assertThat(reply.getDetailsMap().get("reason"))
+          .isEqualTo(
+              RefusalCode.of(Map.of(), reply.getMessage()).map(RefusalCode::text).orElse(null));
       return; // the ids are in the details of some calls, which has a test of its own
     }
     Map<String, String> details = new HashMap<>(reply.getDetailsMap());
