@@ -113,6 +113,7 @@ class Journal:
         return self._by_round.get((LOOP_PREFIX + scope.loop, scope.number), set())
 
     def forget(self, finished: Round) -> None:
+        assert finished.ended, "a round's records are needed until it has ended"
         for key in self._by_round.pop((LOOP_PREFIX + finished.loop, finished.number), ()):
             self._count(self.records.pop(key), -1)
         for key in finished.keys:
@@ -131,3 +132,4 @@ class Journal:
         if record and not is_sent(record):
             self._written_count += sign
             self._written_bytes += sign * size_of(record)
+            assert min(self._written_count, self._written_bytes) >= 0, "a record was subtracted twice"

@@ -1,4 +1,23 @@
-"""Steps and cursors. Waits, joins and loops build on these functions."""
+"""Steps and cursors. Waits, joins and loops build on these functions.
+
+Every attempt runs the handler from its first line. A step claims its name, and looks it up in the job's
+checkpoints (`Journal`). A stored outcome is returned or raised at once. Otherwise the step runs, its outcome
+is stored, and only then does the handler get it, decoded from the stored text. The first run and a replay
+therefore see the same thing, and a crash repeats only the steps that were running. Steps are matched by name
+and not by position, so they can run concurrently, and a deploy can add one.
+
+An outcome is a value or a `Reject`. Any other error is not replayed, so with strictness 0.6, no step may
+follow from it. For example, `reserve` is stored, `charge` times out, and the handler catches that and calls
+`invoice`. That call is refused, and the next attempt replays `reserve` and runs `charge` again. `StepErrors`
+has this rule, and `_caught_errors` has that of the earlier modes.
+
+A wait or a failure leaves the handler as an exception, which the handler could catch. The ending is therefore
+recorded in the attempt first, and `conclude` applies it after the running steps have ended.
+
+A replay skips everything inside a stored step or a finished round. So a step's value is not stored if an
+inner step has failed, and a loop advances only after its round has ended. The same coroutines serve threads
+and asyncio: in a blocking `StepCall`, they block and never suspend.
+"""
 
 from collections.abc import Callable, Iterator, Sequence
 from contextlib import contextmanager, nullcontext, suppress
@@ -136,10 +155,12 @@ async def _execute(
     call: StepCall, name: str, function: Callable[[], object], codec: Codec, attempts: int | None
 ) -> Json:
     """Runs the function, and returns the fields of the step's record."""
-    value = await call.journal.rule.execute(RunningStep(call, name), function, attempts)
+    step = RunningStep(call, name)
+    value = await call.journal.rule.execute(step, function, attempts)
     call.item.raise_if_cancelled()  # The step may have returned before its work was complete.
     if isinstance(value, Rejected):
         return {"value": value.text, "rejected": True}
+    assert not step.inner_errors, "the error of an inner step is also that of its outer step"
     # A session can begin its transaction with its first statement.
     ask_for_transaction(
         call,

@@ -1,3 +1,4 @@
+import { ok as assert } from "node:assert";
 import { Buffer } from "node:buffer";
 import { Again, type LoopOptions } from "../checkpoints.js";
 import { checkName } from "../checks.js";
@@ -109,6 +110,7 @@ export class Loops {
 
   async #advance(scope: Scope, returned: unknown, shapes: Shapes, carried?: Fields): Promise<Checkpoint> {
     const { records, errors, values } = this.context;
+    assert(scope.ended, "a round's records are needed until it has ended");
     const { loop, number } = scope.round!;
     const finished = !(returned instanceof Again);
     let value = await (finished

@@ -1,3 +1,4 @@
+import { ok as assert } from "node:assert";
 import { Buffer } from "node:buffer";
 import { listCheckpoints } from "../checkpoints.js";
 import { CHECKPOINT_BYTES_MAX, CHECKPOINTS_MAX } from "../checks.js";
@@ -115,5 +116,6 @@ export class Records {
     if (!stored || (this.leased.can_loop && stored.signal && !stored.timed_out)) return;
     this.#usage.count += sign;
     this.#usage.bytes += sign * Buffer.byteLength(stored.value ?? "");
+    assert(this.#usage.count >= 0 && this.#usage.bytes >= 0, "a record was subtracted twice");
   }
 }

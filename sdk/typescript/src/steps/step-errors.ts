@@ -1,3 +1,4 @@
+import { ok as assert } from "node:assert";
 import { withoutCredentials } from "../credentials.js";
 import { backOffMs } from "../limits.js";
 import { causeOf, describe, GiveBack, Reject, RetryLater, type StepFailure, type StepRejection } from "../verdicts.js";
@@ -60,6 +61,7 @@ export class StepErrors implements ErrorRules {
     if (thrown && !failure) this.guard.checkNotEscaped(original!.error);
     if (thrown) throw thrown.error;
     if (failure) throw failure === this.#ending?.halt ? this.#ending.error : failure;
+    assert(this.#failed.length === 0, "a job can neither complete nor wait after a step's error");
   }
 
   async #rejected(call: StepCall, thrown: Reject): Promise<string> {

@@ -9,7 +9,27 @@ import { Loops } from "./loops.js";
 import { runOf } from "./scope.js";
 import { Waits } from "./waits.js";
 
-/** The steps of one attempt, and the decision of how that attempt ends. */
+/**
+ * The steps of one attempt, and the decision of how that attempt ends.
+ *
+ * Every attempt runs the handler from its first line. A step claims its name, and looks it up in the job's checkpoints
+ * (`Records`). A stored outcome is returned or thrown at once. Otherwise the step runs, its outcome is stored, and only
+ * then does the handler get it, decoded from the stored text. The first run and a replay therefore see the same thing,
+ * and a crash repeats only the steps that were running. Steps are matched by name and not by position, so they can run
+ * concurrently, and a deploy can add one.
+ *
+ * An outcome is a value or a `Reject`. Any other error is not replayed, so with strictness 0.6, no step may follow from
+ * it. For example, `reserve` is stored, `charge` times out, and the handler catches that and calls `invoice`. That call
+ * is refused, and the next attempt replays `reserve` and runs `charge` again. `StepErrors` has this rule, and
+ * `earlier-modes` has that of the earlier modes.
+ *
+ * A wait or a failure leaves the handler as an exception, which the handler could catch. The ending is therefore
+ * recorded in `Branches` first, and `end` applies it after the running steps have ended.
+ *
+ * A replay skips everything inside a stored step or a finished round. So a step's value is not stored if an inner step
+ * has failed, and a loop advances only after its round has ended. At both points, and at the end of the handler,
+ * `Awaits` looks for an outcome that a forgotten `await` has hidden.
+ */
 export class Workflow {
   readonly steps: Steps;
   readonly #waits: Waits;

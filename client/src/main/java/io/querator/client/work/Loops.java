@@ -80,6 +80,7 @@ final class Loops {
         endRound(round);
         Class<?> type = next.finished ? loop.result() : loop.state();
         String json = encode(loop, next.value, type, type == loop.state() ? carried : "");
+        assert round.ended : "a round's records are needed until it has ended";
         stored = advance(stored, next.finished, json);
       }
       roundReturned();

@@ -180,6 +180,7 @@ final class Records {
     if (checkpoint != null && !(isSent(checkpoint) && attempt.leased.getCanLoop())) {
       count += sign;
       bytes += (long) sign * Text.utf8Bytes(checkpoint.getValue());
+      assert count >= 0 && bytes >= 0 : "a record was subtracted twice";
     }
   }
 

@@ -8,6 +8,28 @@ import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
 
 /// Runs the steps of one [Attempt], or returns their stored outcomes. Thread-safe.
+///
+/// Every attempt runs the handler from its first line. A step claims its name, and looks it up in
+/// the job's checkpoints ([Records]). A stored outcome is returned or thrown at once. Otherwise the
+/// step runs, its outcome is stored, and only then does the handler get it, decoded from the stored
+/// text. The first run and a replay therefore see the same thing, and a crash repeats only the
+/// steps that were running. Steps are matched by name and not by position, so they can run
+/// concurrently, and a deploy can add one.
+///
+/// An outcome is a value or a [Reject]. Any other error is not replayed, so with strictness 0.6, no
+/// step may follow from it. For example, `reserve` is stored, `charge` times out, and the handler
+/// catches that and calls `invoice`. That call is refused, and the next attempt replays `reserve`
+/// and runs `charge` again. [StrictErrors] has this rule, and the package `legacy` has that of the
+/// earlier modes.
+///
+/// A wait or a failure leaves the handler as an exception, which the handler could catch. The
+/// ending is therefore recorded in the [Attempt] first, and [Attempt#supervise] applies it after
+/// the running steps have ended.
+///
+/// A replay skips everything inside a stored step or a finished round. So a step's value is not
+/// stored if an inner step has failed, and a loop advances only after its round has ended. A pool's
+/// thread does not show for which step it works, so [StraySteps] and [UnreadRejections] look for
+/// what has gone wrong on other threads.
 record Steps(
     Attempt attempt,
     Records records,
@@ -87,6 +109,7 @@ record Steps(
         throw attempt.reject(
             step + " has returned Loop.again or Loop.done; return that from the round itself");
       }
+      assert running.innerError == null : "an inner step's error is also that of its outer step";
       rejections.checkInside(running);
       // The handler may already have ended, and is judged as soon as this step has.
       errors.stepReturned();
