@@ -15,7 +15,8 @@ final class JvmTuning {
 
   private static final Pattern HEAP =
       Pattern.compile(
-          "-Xm[snx]|HeapSize|InitialRAM|NewSize|GCTimeRatio|\\+Use(Serial|Parallel|Z|Shenandoah)GC");
+          "-Xm[snx]|HeapSize|InitialRAM|NewSize|GCTimeRatio|\\+Use(Serial|Parallel|Z|Shenandoah)GC"
+              + "|(^|\\s)@|VMOptionsFile|-XX:Flags=");
   private static final Pattern INLINING = Pattern.compile("FreqInlineSize|InlineSmallCode");
   private static final Pattern PAGES = Pattern.compile("HugePages|LargePages|UseZGC");
 

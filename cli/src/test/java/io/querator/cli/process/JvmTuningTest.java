@@ -50,4 +50,11 @@ final class JvmTuningTest {
     Files.writeString(settings.resolve("enabled"), mode + "\n");
     Files.writeString(settings.resolve("hpage_pmd_size"), (pageMebibytes << 20) + "\n");
   }
+
+  @Test
+  void leavesTheHeapToAFileOfOptions() {
+    assertThat(JvmTuning.options("", settings)).contains("-XX:InitialHeapSize=128m");
+    assertThat(JvmTuning.options("-ea @options", settings))
+        .noneMatch(option -> option.contains("Heap"));
+  }
 }
