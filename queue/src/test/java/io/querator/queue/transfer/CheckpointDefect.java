@@ -10,6 +10,7 @@ import io.querator.storage.item.Move;
 import io.querator.storage.state.LeaseRecord;
 import io.querator.storage.state.StateChanges;
 import io.querator.storage.state.StateEntry;
+import io.querator.storage.state.StateKind;
 import io.querator.storage.state.checkpoint.CheckpointIndex;
 import io.querator.storage.state.checkpoint.CheckpointRecord;
 import io.querator.storage.state.checkpoint.DiscardRecord;
@@ -31,6 +32,8 @@ enum CheckpointDefect {
   DISCARD_LOST,
   /// A loop discards its round, but does not store the next one.
   ROUND_LOST,
+  /// `rerun_step` stores the record of attempts without its new value.
+  RESET_LOST,
   /// A large value is not stored with its checkpoint.
   LARGE_VALUE_LOST;
 
@@ -51,7 +54,8 @@ enum CheckpointDefect {
         batch.removedKeys(),
         batch.lowWater(),
         new StateChanges(
-            batch.state().puts().stream().filter(this::stores).toList(), batch.state().deletes()),
+            batch.state().puts().stream().filter(this::stores).map(this::plant).toList(),
+            batch.state().deletes()),
         0,
         0);
   }
@@ -65,6 +69,20 @@ enum CheckpointDefect {
       case LARGE_CHECKPOINT -> this != LARGE_VALUE_LOST;
       default -> true;
     };
+  }
+
+  private StateEntry plant(StateEntry entry) {
+    if (this != RESET_LOST || entry.key().kind() != StateKind.CHECKPOINT) {
+      return entry;
+    }
+    CheckpointRecord one = CheckpointRecord.decode(entry);
+    // The value keeps its size, so the job's totals stay exact.
+    String value = "?".repeat(one.value().length());
+    return one.name().startsWith(StepRerun.ATTEMPTS)
+        ? new CheckpointRecord(one.kind(), one.name(), value, one.at())
+            .with(one.round())
+            .encode(entry.key())
+        : entry;
   }
 
   private Move plant(Move move) {

@@ -63,7 +63,8 @@ import java.util.stream.Stream;
 
 /// One random history of jobs that write checkpoints, loop, wait for signals, die and are redriven,
 /// on real partition loops. Several calls share a turn. Commits fail, owners are replaced, workers
-/// write after they have lost their leases, and jobs are deleted or cleared.
+/// write after they have lost their leases, and jobs are deleted or cleared. Some redrives have
+/// `rerun_step`.
 final class CheckpointHistory {
   private static final String JOBS = "jobs";
   private static final String DEAD = "dead";
@@ -82,6 +83,9 @@ final class CheckpointHistory {
 
   /// The calls of the next turn, and the checks of their outcomes.
   private final Map<Submission<?>, Runnable> calls = new LinkedHashMap<>();
+
+  /// The requests with `rerun_step` that reach the partition later, or once more.
+  private final List<StepRerun> lateReruns = new ArrayList<>();
 
   private final SimulatedNetwork network;
   private final SimulatedPartition jobs;
@@ -137,8 +141,8 @@ final class CheckpointHistory {
       switch (random.nextInt(16)) {
         case 0, 1, 2, 3 -> lease(2);
         case 4 -> {
-          jobs.rows().forEach(this::clearRejections);
-          redrive();
+          rerunSteps();
+          redrive(dead.rows());
         }
         case 5, 6 -> clock.advance(Duration.ofMillis(random.nextInt(2_500)));
         case 7 -> disturb();
@@ -200,28 +204,66 @@ final class CheckpointHistory {
         outcome -> ledger(origin(row)).wrote(null, signal, false, outcome));
   }
 
-  /// Unlike a node, this also tries jobs that are not dead, and steps that have later ones.
-  private void clearRejections(StoredItem row) {
-    List<CheckpointRecord> rejections =
-        ledgers.containsKey(origin(row)) ? ledger(origin(row)).rejections() : List.of();
-    if (rejections.isEmpty() || random.nextInt(4) == 0) {
+  /// Unlike a node, this also tries jobs that are not dead.
+  private void rerunSteps() {
+    List<StepRerun> late = List.copyOf(lateReruns);
+    lateReruns.clear();
+    late.forEach(this::rerunStep);
+    for (StoredItem row : jobs.rows()) {
+      List<CheckpointRecord> listed = stored(origin(row));
+      StepRerun.plan(
+              ItemId.of(jobs.key, row.head()), origin(row), listed, "value " + ++values, random)
+          .ifPresent(random.nextInt(4) == 0 ? lateReruns::add : this::rerunStep);
+    }
+  }
+
+  /// Like a node, this clears the step in one commit, and redrives the dead letter in another.
+  private void rerunStep(StepRerun rerun) {
+    String origin = rerun.request().origin();
+    if (!clearStep(rerun)) {
       return;
     }
-    var attempts = new CheckpointRecord(Kind.STEP, "attempts", "value " + ++values, 0);
-    var clear =
-        new CheckpointRequest.ClearStep(
-            ItemId.of(jobs.key, row.head()), origin(row), rejections, List.of(attempts));
-    Outcome<Boolean> outcome = jobs.anyOwner(random).call(new JobCommand.Checkpoints<>(clear));
-    if (outcome.equals(new Outcome.Done<>(true))) {
-      assertThat(row.head().isKept()).as("only a dead job's step is cleared").isTrue();
+    if (random.nextBoolean()) {
+      // The node crashes between the commits, and the operator may repeat the request.
+      jobs.takeOver();
+      dead.takeOver();
+      ledger(origin).reruns.add(StepRerun.Event.CRASHED);
+      if (random.nextBoolean() || !clearStep(rerun)) {
+        lateReruns.add(rerun);
+        return;
+      }
+      ledger(origin).reruns.add(StepRerun.Event.REPEATED);
     }
-    ledger(origin(row)).cleared(clear, outcome);
+    redrive(dead.rows().stream().filter(row -> origin(row).equals(origin)).toList());
+  }
+
+  private boolean clearStep(StepRerun rerun) {
+    String origin = rerun.request().origin();
+    List<StoredItem> rows = rowsOf(origin);
+    List<CheckpointRecord> before = hasProgress(rows) ? stored(origin) : List.of();
+    Outcome<Boolean> outcome =
+        jobs.anyOwner(random).call(new JobCommand.Checkpoints<>(rerun.request()));
+    rerun.checkOutcome(rows, outcome).ifPresent(ledger(origin).reruns::add);
+    // Checkpoints expire with the kept row, even if the dead letter is still in the outbox.
+    if (hasProgress(rows) && hasProgress(rowsOf(origin))) {
+      rerun.checkRecords(before, stored(origin), outcome);
+    }
+    ledger(origin).cleared(rerun.request(), outcome);
+    return outcome.equals(StepRerun.CLEARED);
+  }
+
+  private static boolean hasProgress(List<StoredItem> rows) {
+    return rows.stream().anyMatch(row -> row.head().isKept() || row.head().isUnfinished());
+  }
+
+  private List<StoredItem> rowsOf(String origin) {
+    return jobs.rows().stream().filter(row -> origin(row).equals(origin)).toList();
   }
 
   /// Like a node, this resumes the jobs whose dead letters say that they had checkpoints.
-  private void redrive() {
+  private void redrive(List<StoredItem> letters) {
     List<RemovalCommand.RedriveItem> items = new ArrayList<>();
-    for (StoredItem row : dead.rows()) {
+    for (StoredItem row : letters) {
       boolean resumes = row.extra().chain().hadCheckpoints() && !ledger(origin(row)).restarts;
       items.add(
           new RemovalCommand.RedriveItem(
@@ -247,9 +289,11 @@ final class CheckpointHistory {
   }
 
   private List<CheckpointRecord> stored(String origin) {
-    CheckpointIndex index =
-        CheckpointIndex.decode(
-            truth.state(jobs.reader(), Set.of(CheckpointIndex.key(origin))).getFirst());
+    List<StateEntry> found = truth.state(jobs.reader(), Set.of(CheckpointIndex.key(origin)));
+    if (found.isEmpty()) {
+      return List.of();
+    }
+    CheckpointIndex index = CheckpointIndex.decode(found.getFirst());
     var reader = new CheckpointReader(truth, jobs.reader());
     List<CheckpointRecord> all =
         reader

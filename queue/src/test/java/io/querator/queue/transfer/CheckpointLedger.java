@@ -8,6 +8,7 @@ import io.querator.queue.checkpoint.CheckpointRequest;
 import io.querator.queue.checkpoint.WriteResult;
 import io.querator.storage.state.checkpoint.CheckpointRecord;
 import io.querator.storage.state.checkpoint.Round;
+import java.util.EnumSet;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
@@ -26,6 +27,7 @@ final class CheckpointLedger {
 
   int resumes;
   int clearedSteps;
+  final Set<StepRerun.Event> reruns = EnumSet.noneOf(StepRerun.Event.class);
 
   private final Map<Name, CheckpointRecord> acknowledged = new HashMap<>();
 
@@ -34,7 +36,7 @@ final class CheckpointLedger {
 
   private boolean redriven;
 
-  private record Name(boolean signal, String text, Round round) {
+  record Name(boolean signal, String text, Round round) {
     static Name of(CheckpointRecord checkpoint) {
       Round round = checkpoint.round().isStep() ? checkpoint.round() : Round.NONE;
       return new Name(checkpoint.kind().isSignal(), checkpoint.name(), round);
@@ -101,14 +103,8 @@ final class CheckpointLedger {
     }
   }
 
-  List<CheckpointRecord> rejections() {
-    return acknowledged.values().stream()
-        .filter(one -> one.kind() == CheckpointRecord.Kind.REJECTED_STEP)
-        .toList();
-  }
-
   void cleared(CheckpointRequest.ClearStep clear, Outcome<Boolean> outcome) {
-    boolean isDone = outcome.equals(new Outcome.Done<>(true));
+    boolean isDone = outcome.equals(StepRerun.CLEARED);
     if (isDone || outcome instanceof Outcome.Unknown<Boolean>) {
       Stream.concat(clear.rejections().stream(), clear.attempts().stream())
           .map(Name::of)

@@ -4,6 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.querator.storage.Seeds;
 import java.util.Collection;
+import java.util.EnumSet;
+import java.util.Set;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -43,6 +45,17 @@ final class CheckpointModelTest {
         .isTrue();
   }
 
+  @Test
+  void includesEveryEventOfRerunStep() {
+    Set<StepRerun.Event> missing = EnumSet.allOf(StepRerun.Event.class);
+
+    for (long seed = 0; seed < 100 && !missing.isEmpty(); seed++) {
+      run(seed, CheckpointDefect.NONE).forEach(job -> missing.removeAll(job.reruns));
+    }
+
+    assertThat(missing).isEmpty();
+  }
+
   @ParameterizedTest
   @CsvSource({
     "INDEX_LOST,no acknowledged step runs again",
@@ -51,6 +64,7 @@ final class CheckpointModelTest {
     "FLAG_LOST,a redrive never restarts a job silently",
     "DISCARD_LOST,no checkpoint outlives its job",
     "ROUND_LOST,a loop enters each round once",
+    "RESET_LOST,rerun_step changes exactly the failed step",
     "LARGE_VALUE_LOST,every listed checkpoint exists"
   })
   @Tag("long")
