@@ -185,8 +185,7 @@ export async function find(call: MakeCall, fields: Record<string, unknown>): Pro
   try {
     return await call("storage/items.find", fields);
   } catch (error) {
-    if (error instanceof QueratorError && error.reason === "no-item" && !fields.alias)
-      return { state: "gone", item: {} };
+    if (error instanceof QueratorError && error.reason === "no-item") return { state: "gone", item: {} };
     throw error;
   }
 }

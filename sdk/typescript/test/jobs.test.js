@@ -1,6 +1,8 @@
 import assert from "node:assert/strict";
 import { once } from "node:events";
+import { test } from "node:test";
 import { Gone, JobCancelled, newAlias, Reject } from "querator";
+import { FakeQueue } from "querator/testing";
 import { nodeTest, tapped, until } from "./support.js";
 import { bothTest, redrive, taskTest } from "./worlds.js";
 
@@ -19,6 +21,12 @@ bothTest("a job is found, moved and cancelled by its alias", async ({ client, ta
     [await job.reschedule(), await unknown.reschedule(), (await unknown.cancel()).state],
     [false, false, "gone"],
   );
+});
+
+test("an unknown alias is gone in a strict FakeQueue without keep", async () => {
+  const { client } = new FakeQueue({ strict: true });
+  await client.call("queues.put", { queue_name: "plain" });
+  assert.equal((await client.status("plain", { alias: "other" })).state, "gone");
 });
 
 taskTest("result waits for an alias to arrive", async ({ tasks, serve }) => {
