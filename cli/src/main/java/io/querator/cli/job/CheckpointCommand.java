@@ -139,8 +139,8 @@ public final class CheckpointCommand extends NodeCommand {
     }
   }
 
-  /// Rejects the job if its checkpoints have reached a limit, because a retry would repeat the
-  /// step.
+  /// Rejects the job if its checkpoints have reached a limit or its queue has no `keep`, because a
+  /// retry would repeat the step.
   private Checkpoint store(QueueCheckpointRequest step) {
     try {
       return client().checkpoint(step);
@@ -150,7 +150,8 @@ public final class CheckpointCommand extends NodeCommand {
               && e.code() == ReplyCode.BAD_REQUEST.code()
               && !e.details().containsKey("ids")
               && !e.details().containsKey(RefusalCode.DETAIL);
-      throw isLimit ? CommandFailure.of(e).withStatus(ExitStatus.REJECTED) : e;
+      boolean isFinal = isLimit || e.is(RefusalCode.NO_KEEP);
+      throw isFinal ? CommandFailure.of(e).withStatus(ExitStatus.REJECTED) : e;
     }
   }
 

@@ -236,6 +236,25 @@ final class JobCommandsIT {
   }
 
   @Test
+  void rejectsTheJobIfKeepIsRemovedDuringItsFirstStep() {
+    job("unkept");
+    String authorization = "Authorization: Bearer " + KEY;
+    String update = "{\"queue_name\": \"unkept\", \"keep\": \"0s\"}";
+    String url = server.uri().resolve("/v1/queues.update").toString();
+
+    Ended step =
+        program("unkept")
+            .run(
+                "checkpoint once a -- curl -fsS -H Content-Type:application/json -H",
+                authorization,
+                "-d",
+                update,
+                url);
+
+    assertThat(step.with(65).err()).contains("keeps nothing");
+  }
+
+  @Test
   void readsTheLargestValuesFromSeveralPages() {
     job("large");
     User program = program("large");
