@@ -121,6 +121,7 @@ def test_a_proxys_refusal_neither_ends_the_worker_nor_loses_a_result(url, client
     [
         ("invalid storage id; 'a' does not exist", "no-item"),
         ("invalid alias; 'a' does not exist", "no-item"),
+        ("alias is invalid; no item has the alias 'a'", "no-item"),
         ("invalid storage id; 'a': Valid encoded KSUIDs are 27 characters", ""),
         ("item(s) cannot be split; 'a' is not marked as leased", "not-leased"),
         ("queue keeps nothing; set keep on 'a'", "no-keep"),

@@ -9,7 +9,7 @@ const TEMPORARY_CODES = [0, 408, 429, 453, 454, 500];
 
 // A node before 0.6.0 says these things only in its message.
 const OLD_REASONS = Object.entries({
-  "no-item": /^invalid (storage id|alias); .* does not exist/s,
+  "no-item": /^invalid (storage id|alias); .* does not exist|^alias is invalid; no item has/s,
   "not-leased": /^item\(s\) cannot be /,
   "no-keep": /^queue keeps nothing/,
 });

@@ -52,6 +52,7 @@ test("a message gives the reason only if the node sends none", () => {
   for (const [message, reason] of [
     ["invalid storage id; 'a' does not exist", "no-item"],
     ["invalid alias; 'a' does not exist", "no-item"],
+    ["alias is invalid; no item has the alias 'a'", "no-item"],
     ["invalid storage id; 'a': Valid encoded KSUIDs are 27 characters", ""],
     ["item(s) cannot be split; 'a' is not marked as leased", "not-leased"],
     ["queue keeps nothing; set keep on 'a'", "no-keep"],

@@ -8,7 +8,7 @@ Outcome = Literal["not-executed", "unknown"]
 
 # A node before 0.6.0 says these things only in its message.
 _OLD_REASONS = {
-    "no-item": r"(?s)invalid (storage id|alias); '.*' does not exist",
+    "no-item": r"(?s)invalid (storage id|alias); '.*' does not exist|alias is invalid; no item has",
     "not-leased": r"item\(s\) cannot be ",
     "no-keep": r"queue keeps nothing",
 }

@@ -68,7 +68,8 @@ public enum RefusalCode {
   /// A node of the cluster runs a version that does not support the request.
   TOO_OLD("too-old"),
   /// The queue has no item with this id or alias.
-  NO_ITEM("no-item", "invalid (storage id|alias); '.*' does not exist"),
+  NO_ITEM(
+      "no-item", "invalid (storage id|alias); '.*' does not exist|alias is invalid; no item has"),
   /// The item exists, but is not leased.
   NOT_LEASED("not-leased", "item\\(s\\) cannot be \\w+; '.*' is not marked as leased"),
   /// The call needs a queue with `keep`.

@@ -37,6 +37,7 @@ class RefusalCodeTest {
         "DUPLICATE_CLIENT | duplicate client id; a client cannot make multiple leased requests",
         "NO_ITEM | invalid storage id; 'a' does not exist",
         "NO_ITEM | invalid alias; 'a' does not exist",
+        "NO_ITEM | alias is invalid; no item has the alias 'a'",
         "NOT_LEASED | item(s) cannot be split; 'a' is not marked as leased",
         "NO_KEEP | queue keeps nothing; set keep on 'a'",
         "NO_LEADER | cluster has no leader; try again later",

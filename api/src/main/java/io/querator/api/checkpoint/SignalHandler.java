@@ -17,6 +17,7 @@ import io.querator.api.route.PartitionCall;
 import io.querator.api.route.PartitionHandler;
 import io.querator.api.route.Routes;
 import io.querator.client.Call;
+import io.querator.client.RefusalCode;
 import io.querator.client.message.Checkpoint;
 import io.querator.client.message.QueueSignalRequest;
 import io.querator.queue.ItemId;
@@ -86,7 +87,9 @@ final class SignalHandler implements CallHandler<QueueSignalRequest, Checkpoint>
     String unknown = "alias is invalid; no item has the alias '" + request.getAlias() + "'";
     Job job =
         jobs.withAlias(queue, request.getAlias(), context, timeout)
-            .orElseThrow(() -> CheckpointUse.orKeepsNothing(queue, Refusals.invalid(unknown)));
+            .orElseThrow(() ->
+                CheckpointUse.orKeepsNothing(
+                    queue, Refusals.invalid(RefusalCode.NO_ITEM, unknown)));
     QueueSignalRequest byOrigin =
         request.toBuilder().clearAlias().setId(job.origin().toString()).build();
     return partition.locallyWith(startingAt(job)).on(queue, job.slot(), byOrigin, context, timeout);
