@@ -49,6 +49,7 @@ try {
   await servers.startQuerator();
   console.log(`A new node: ${memory("VmRSS")}`);
   for (const [title, name] of Object.entries(WORKLOADS)) await load(title, name);
+  // The time without load is part of the measurement.
   await sleep(REST_SECONDS * 1000);
   console.log(`${REST_SECONDS} s after the load: ${memory("VmRSS")}`);
 } finally {
