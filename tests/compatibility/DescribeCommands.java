@@ -9,9 +9,18 @@ import picocli.CommandLine.Model.PositionalParamSpec;
 final class DescribeCommands {
   public static void main(String[] arguments) throws ReflectiveOperationException {
     Object tools = method(Class.forName("io.querator.node.Main"), "tools").invoke(null);
-    Object commands = method(tools.getClass(), "all").invoke(tools);
-    Method parser = method(tools.getClass(), "parser", List.class, List.class);
-    describe("querator", (CommandLine) parser.invoke(tools, commands, List.of("--help")));
+    describe("querator", (CommandLine) parser(tools));
+  }
+
+  private static Object parser(Object tools) throws ReflectiveOperationException {
+    try {
+      return tools.getClass().getMethod("completeParser").invoke(tools);
+    } catch (NoSuchMethodException _) {
+      // Release 0.5.0 does not have that method.
+      Object commands = method(tools.getClass(), "all").invoke(tools);
+      return method(tools.getClass(), "parser", List.class, List.class)
+          .invoke(tools, commands, List.of("--help"));
+    }
   }
 
   private static Method method(Class<?> owner, String name, Class<?>... parameters)
