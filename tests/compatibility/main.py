@@ -52,12 +52,13 @@ def passes(release: Release, name: str) -> bool:
 
 
 def main(commit: str, *names: str) -> None:
-    if names == ("--quick",):
+    quick = names == ("--quick",)
+    if quick:
         names = QUICK_CHECKS
     if not CHECKS.keys() >= set(names):
         sys.exit(f"usage: bin/check-compatibility [--quick | CHECK…]; the checks are: {' '.join(CHECKS)}")
     try:
-        release = Release(commit)
+        release = Release(commit, quick=quick)
     except CheckFailed as error:
         sys.exit(str(error))
     with ProcessPoolExecutor(PARALLEL_CHECKS) as pool:

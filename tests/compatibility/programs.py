@@ -34,6 +34,8 @@ EXCLUDED: dict[str, dict[str, str]] = tomllib.loads((HERE / "excluded-tests.toml
 # The release's tests name these package-private classes of client.work, which have other names today.
 JAVA_RENAMED = {"Hand": "HeldItems", "Parcel": "PendingSend", "Relay": "OnDemandExecutor"}
 JAVA_WORKFLOWS = {"Report.java": "/reports/2026.pdf", "Video.java": "holiday: 1000 segments, 0.ts to 999.ts"}
+# A test that runs examples, pages or shared cases has different input in each version.
+READS_OTHER_FILES = re.compile(r'examples|programs|\.md|\.json"')
 
 # The SDKs' tests mostly wait. The tests of one file can share a queue's name, so they run in order.
 PARALLEL_FILES = 3
@@ -43,8 +45,10 @@ def python_tests(release: Release) -> str:
     """This interpreter has today's SDK installed, and the release's sources are not on its path."""
     plugins = {"PYTHONPATH": str(ROOT / "sdk/python/tests/plugins")}
     parallel = ["-p", "parallel", f"--numprocesses={PARALLEL_FILES}", "--dist=loadfile"]
+    files = release.sources.glob("sdk/python/tests/test_*.py")
+    repeated = [f"--ignore={file}" for file in files if _is_left_out(release, file, "sdk/python/tests")]
     with _node() as env:
-        return _pytest(release, sys.executable, env | plugins, "tests", *parallel)
+        return _pytest(release, sys.executable, env | plugins, "tests", *parallel, *repeated)
 
 
 def python_workflows(release: Release) -> str:
@@ -90,7 +94,9 @@ def typescript_tests(release: Release) -> str:
         _exclude(package / file, title and rf'\w+\(\s*"{re.escape(title)}"', r"false && \g<0>")
     # These run workers of the released SDK and of today's SDK on one queue.
     mixed = ROOT.glob("sdk/typescript/test/released-*.js")
-    return _node_tests(package, "typescript", *package.glob("test/*.test.js"), *mixed)
+    files = package.glob("test/*.test.js")
+    needed = [file for file in files if not _is_left_out(release, file, "sdk/typescript/test")]
+    return _node_tests(package, "typescript", *needed, *mixed)
 
 
 def java_tests(release: Release) -> str:
@@ -149,6 +155,13 @@ def _node() -> Iterator[dict[str, str]]:
     script.chmod(0o755)
     with running_node(CURRENT_JAR, "--storage=memory") as url:
         yield {"QUERATOR_COMMAND": str(script), "QUERATOR_TEST_URL": url, "QUERATOR_URL": url}
+
+
+def _is_left_out(release: Release, file: Path, folder: str) -> bool:
+    """A quick run does not repeat a file that today's SDK still has, unchanged, among its own tests."""
+    text, current = file.read_text("utf-8"), ROOT / folder / file.name
+    is_unchanged = current.exists() and current.read_text("utf-8") == text
+    return release.quick and is_unchanged and not READS_OTHER_FILES.search(text)
 
 
 def _exclude(file: Path, pattern: str, replacement: str) -> None:

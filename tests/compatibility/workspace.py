@@ -115,7 +115,8 @@ def _is_built(package: Path) -> bool:
 class Release:
     """The release's node and sources. Slow preparations happen on first use, from any process."""
 
-    def __init__(self, commit: str) -> None:
+    def __init__(self, commit: str, *, quick: bool) -> None:
+        self.quick = quick
         if WORK.exists():
             shutil.rmtree(WORK)
         self.sources = WORK / "release"
