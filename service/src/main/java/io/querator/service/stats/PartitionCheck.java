@@ -31,6 +31,9 @@ final class PartitionCheck {
   /// What is wrong with all of this node's partitions in a storage, by storage name.
   private final Map<String, Finding> byStorage = new HashMap<>();
 
+  /// During a start, thousands of partitions have the same cause, and choosing a remedy is slow.
+  private final Map<String, Finding> byCause = new HashMap<>();
+
   /// @param outages a finding for each storage that this node cannot use
   PartitionCheck(
       ClusterMember member,
@@ -106,7 +109,8 @@ final class PartitionCheck {
             "Start or undrain a node, and check that it reaches the database and the other nodes.");
   }
 
-  private static Finding failing(String cause) {
-    return Finding.critical(FAILING, cause, Remedies.of(cause));
+  private Finding failing(String cause) {
+    return byCause.computeIfAbsent(
+        cause, _ -> Finding.critical(FAILING, cause, Remedies.of(cause)));
   }
 }
