@@ -3,6 +3,7 @@ package io.querator.sdk;
 import java.nio.file.Path;
 import java.util.Map;
 import org.junit.jupiter.api.Order;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.api.parallel.Execution;
@@ -11,6 +12,7 @@ import org.junit.jupiter.api.parallel.ExecutionMode;
 /// Runs the tests in `sdk/python/tests/django_tasks`.
 @Order(1)
 @Execution(ExecutionMode.CONCURRENT)
+@Tag("long")
 final class PythonDjangoIT {
   @Test
   void theDjangoBackendPassesItsTypeCheckAndTests(@TempDir Path directory) throws Exception {

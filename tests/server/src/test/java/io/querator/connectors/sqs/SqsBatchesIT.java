@@ -15,11 +15,13 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 
 /// The three batch actions.
 @ExtendWith(SharedServer.class)
+@Tag("long")
 class SqsBatchesIT extends BothProtocols {
   private static final String PREFIX = "AWS.SimpleQueueService.";
 

@@ -14,12 +14,14 @@ import java.nio.file.Path;
 import java.time.Instant;
 import java.util.List;
 import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /// The commands for cancelling, aliases, signals and checkpoints, on a node that wants keys.
+@Tag("long")
 final class JobCommandsIT {
   private static final String KEY = "qtr-admin-" + "k".repeat(43);
   private static final String UNKNOWN = "38j2WTwJsQKcKBGiDlBIgMHJnMb";

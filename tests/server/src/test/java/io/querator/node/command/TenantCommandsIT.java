@@ -12,10 +12,12 @@ import java.util.UUID;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /// `history --tenant` and `erase`, on a node that wants keys. Each test has its own namespace.
+@Tag("long")
 final class TenantCommandsIT {
   private static final String KEY = "qtr-admin-" + "k".repeat(43);
 

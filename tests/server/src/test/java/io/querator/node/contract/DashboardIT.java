@@ -43,6 +43,7 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.MethodOrderer.OrderAnnotation;
 import org.junit.jupiter.api.Order;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestMethodOrder;
 
@@ -640,6 +641,7 @@ class DashboardIT {
   }
 
   @Test
+  @Tag("long")
   void isForEverybodyByOneCallAPage() throws IOException {
     tab.open("#/"); // a tab asks once who the caller is
     for (String hash : pages()) {

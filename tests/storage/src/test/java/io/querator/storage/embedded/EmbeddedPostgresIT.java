@@ -36,6 +36,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 @Order(1)
+@Tag("long")
 final class EmbeddedPostgresIT {
   private static final Consumer<String> SILENT = _ -> {};
 
@@ -323,7 +324,6 @@ final class EmbeddedPostgresIT {
   }
 
   @Test
-  @Tag("long")
   void reportsNoFailureIfAnotherPlaceForTheProgramsWorks() throws Exception {
     Path refused = Files.createFile(TestDirectories.create("programs").resolve("a-file"));
     Path data = existing("fallback");
@@ -337,7 +337,6 @@ final class EmbeddedPostgresIT {
   }
 
   @Test
-  @Tag("long")
   void needsAsRootNoMoreThanTheCapabilitiesOfAnOrdinaryContainer() throws Exception {
     assumeRoot();
     Path directory = TestDirectories.create("container");
@@ -361,7 +360,6 @@ final class EmbeddedPostgresIT {
   }
 
   @Test
-  @Tag("long")
   void runsAsAnOrdinaryUserAndLaterAsRootAndBack() throws Exception {
     assumeRoot();
     Path directory = TestDirectories.create("user");

@@ -12,11 +12,13 @@ import java.time.Duration;
 import java.util.List;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /// A server that speaks TLS only, reached by URLs as users write them.
 @OnServer
+@Tag("long")
 final class MongoTlsIT {
   @AutoClose private static TestMongoServer server;
   private static Path trusted;

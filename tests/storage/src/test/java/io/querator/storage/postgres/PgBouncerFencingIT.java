@@ -9,9 +9,11 @@ import io.querator.storage.TestPostgres;
 import java.io.IOException;
 import java.sql.SQLException;
 import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.parallel.Isolated;
 
 @Isolated("who is ended must not come back sooner than the one who ends it goes on")
+@Tag("long")
 final class PgBouncerFencingIT extends FencingContract {
   private final TestPostgres.Database database = TestPostgres.database();
   @AutoClose private final TestPgBouncer pooler;
