@@ -47,17 +47,16 @@ public final class PushDefinitions {
     return queue.withPush(target, retries, flow(queue.flow(), target));
   }
 
-  /// Returns `after` with the push delivery of `before`, for calls that change other settings.
-  public static QueueDefinition keep(QueueDefinition before, QueueDefinition after) {
-    PushTarget target = before.push();
+  /// Checks a changed definition against its push target, and adds the limits that the target
+  /// needs.
+  public static QueueDefinition adapted(QueueDefinition after) {
+    PushTarget target = after.push();
     // The receiver would get the payload of a cancelled item with the handler's job.
     if (target != null && !after.keeping().failureHandlers().isEmpty()) {
       throw Refusals.invalid(
           "failure_handlers is invalid; a pushed queue cannot have them, consume its dead-letter queue instead");
     }
-    return target == null
-        ? after
-        : after.withPush(target, after.retries(), flow(after.flow(), target));
+    return target == null ? after : after.withFlow(flow(after.flow(), target));
   }
 
   /// With prefixes, every tenant needs a `max_leased`. It keeps a slow endpoint from taking all

@@ -241,7 +241,7 @@ final class PutQueueHandler implements CallHandler<QueuesPutRequest, QueuesPutRe
       FlowFields.write(before.flow(), kept); // for the pauses of tenants
     }
     QueueInfo queue = declaration.existingQueue(kept.build());
-    QueueDefinition after = updates.checked(before, queue).withPauses(before.pauses());
+    QueueDefinition after = updates.checked(before, queue);
     boolean missing =
         checks.isDeadQueueMissing(queue, stored.namespace(), before.deadQueue(), access, lookup);
     if (after.equals(before) && !missing) {

@@ -67,10 +67,12 @@ public record UpdateQueueHandler(
         name, service.definitions().updateIfNeeded(name, change, deadlines.ofDefinition()), "");
   }
 
+  /// Changes a copy of `before`, so a component that is not named here keeps its value.
   QueueDefinition checked(QueueDefinition before, QueueInfo info) {
     QueueChecks.Timeouts timeouts = QueueChecks.Timeouts.of(info);
     QueueDefinition after =
-        new QueueDefinition(
+        before
+            .withBasics(
                 info.getDeadQueue(),
                 info.getReference(),
                 given(timeouts.lease(), before.leaseTimeout()),
@@ -78,14 +80,12 @@ public record UpdateQueueHandler(
                 info.getMaxAttempts(),
                 info.getRequestedPartitions() == 0
                     ? before.partitions()
-                    : info.getRequestedPartitions(),
-                RetryRules.of(info, before.retries()),
-                before.pause(),
-                before.redrive(),
-                FlowFields.flow(info, before.flow()))
+                    : info.getRequestedPartitions())
+            .withRetries(RetryRules.of(info, before.retries()))
+            .withFlow(FlowFields.flow(info, before.flow()))
             .withOptions(OptionFields.of(info, before.options()));
     checks.definition(after);
-    return PushDefinitions.keep(before, KeepFields.updated(info, after, before.keeping()));
+    return PushDefinitions.adapted(KeepFields.updated(info, after, before.keeping()));
   }
 
   private static Duration given(Duration timeout, Duration before) {

@@ -95,6 +95,36 @@ public record QueueDefinition(
     requireNonNull(pauses, "pauses");
   }
 
+  /// Replaces the settings that have columns of their own.
+  public QueueDefinition withBasics(
+      String deadQueue,
+      String reference,
+      Duration leaseTimeout,
+      Duration expireTimeout,
+      int maxAttempts,
+      int partitions) {
+    Builder copy = new Builder(this);
+    copy.deadQueue = deadQueue;
+    copy.reference = reference;
+    copy.leaseTimeout = leaseTimeout;
+    copy.expireTimeout = expireTimeout;
+    copy.maxAttempts = maxAttempts;
+    copy.partitions = partitions;
+    return copy.build();
+  }
+
+  public QueueDefinition withRetries(RetryRule changed) {
+    Builder copy = new Builder(this);
+    copy.retries = changed;
+    return copy.build();
+  }
+
+  public QueueDefinition withFlow(Flow changed) {
+    Builder copy = new Builder(this);
+    copy.flow = changed;
+    return copy.build();
+  }
+
   public QueueDefinition withPause(Pause changed) {
     Builder copy = new Builder(this);
     copy.pause = changed;

@@ -1,0 +1,82 @@
+package io.querator.node.api;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.ObjectMapper;
+import com.google.protobuf.Descriptors.FieldDescriptor;
+import io.querator.client.message.QueuesPutRequest;
+import java.io.IOException;
+import java.util.Set;
+import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.Test;
+
+/// The compiler does not notice if a call ignores a queue's setting, or resets one that the request
+/// leaves out.
+class QueueUpdatesTest {
+  private static final Set<String> NOT_CHANGEABLE =
+      Set.of("queue_name", "namespace", "create_only", "topic");
+
+  /// `queues.update` resets these settings if they are absent.
+  private static final String REPLACED = "'dead_queue':'dead','reference':'shop','max_attempts':3";
+
+  /// A value other than the default for every setting, written as `queues.info` returns it.
+  private static final String ALL =
+      REPLACED
+          + """
+          ,'lease_timeout':'7s','expire_timeout':'5h0m0s','requested_partitions':2,
+          'retry_delay':'3s','retry_delay_max':'9s','retry_factor':1.5,'count_retries':true,
+          'flow':{'max_leased':4},'drop_expired':true,'tags':{'entries':{'team':'a'}},
+          'keep':'2h0m0s','failure_handlers':[{'kind':'order','handler':'undo'}]
+          """;
+
+  @AutoClose private final TestNode node = new TestNode();
+
+  @Test
+  void everyCallSetsEverySetting() throws IOException {
+    post("queues.put", "new", ALL);
+    assertHasAll("new");
+
+    post("queues.create", "created", ALL);
+    assertHasAll("created");
+
+    for (String call : new String[] {"queues.put", "queues.update"}) {
+      String queue = node.queue("");
+      post(call, queue, ALL);
+      assertHasAll(queue);
+    }
+  }
+
+  @Test
+  void aChangeKeepsTheSettingsThatItDoesNotName() throws IOException {
+    post("queues.put", "jobs", ALL);
+    post("queue.pause", "jobs", "'lease':true");
+
+    assertThat(post("queues.put", "jobs", "").path("result").asText()).isEqualTo("unchanged");
+    post("queues.put", "jobs", "'reference':'other'");
+    post("queues.update", "jobs", REPLACED);
+
+    assertHasAll("jobs");
+    assertThat(post("queues.info", "jobs", "").at("/paused/lease").asBoolean()).isTrue();
+  }
+
+  private void assertHasAll(String queue) throws IOException {
+    JsonNode expected = new ObjectMapper().readTree("{" + ALL.replace('\'', '"') + "}");
+    JsonNode info = post("queues.info", queue, "");
+    for (FieldDescriptor field : QueuesPutRequest.getDescriptor().getFields()) {
+      String name = field.getJsonName();
+      if (!NOT_CHANGEABLE.contains(name)) {
+        assertThat(expected.has(name)).as("ALL has a value for %s", name).isTrue();
+        assertThat(info.get(name)).as(name).isEqualTo(expected.get(name));
+      }
+    }
+  }
+
+  private JsonNode post(String call, String queue, String fields) {
+    String body = "{'queue_name':'" + queue + (fields.isEmpty() ? "'" : "'," + fields) + "}";
+    TestNode.Answer answer =
+        node.postWith("/v1/" + call, body, "Accept", "application/json;fields=all");
+    assertThat(answer.status()).as("%s: %s", call, answer.body()).isEqualTo(200);
+    return answer.body();
+  }
+}
