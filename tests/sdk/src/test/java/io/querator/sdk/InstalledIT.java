@@ -5,28 +5,43 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
 import io.querator.client.work.LocalNode;
 import java.nio.file.Path;
 import java.util.Map;
-import org.junit.jupiter.api.AutoClose;
-import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.api.parallel.Execution;
+import org.junit.jupiter.api.parallel.ExecutionMode;
 
 /// The SDKs as dependencies of programs outside the checkout.
 @Tag("long")
+@Execution(ExecutionMode.SAME_THREAD)
 final class InstalledIT {
-  @TempDir private static Path directory;
-  @AutoClose private static LocalNode node;
+  @TempDir private Path directory;
 
-  @BeforeAll
-  static void startNode() throws Exception {
-    node = LocalNode.start(Nodes.server(directory));
+  @Test
+  void thePythonReadmeRunsWithTheInstalledPackage() throws Exception {
+    assumeTrue(Sdk.PYTHON.isPresent(), "needs Python");
+    checkInstall("python");
   }
 
   @Test
-  void theReadmesRunWithTheInstalledPackages() throws Exception {
-    assumeTrue(Sdk.PYTHON.isPresent() && Sdk.TYPESCRIPT.isPresent(), "needs Python and Node.js");
+  void theTypeScriptReadmeRunsWithTheInstalledPackage() throws Exception {
+    assumeTrue(Sdk.TYPESCRIPT.isPresent(), "needs Node.js");
+    checkInstall("typescript");
+  }
 
-    Script.run(
-        "check-install", Map.of("QUERATOR_URL", node.uri().toString()), "../../sdk/check-install");
+  @Test
+  void theJavaReadmeRunsWithTheMavenArtifact() throws Exception {
+    checkInstall("java");
+  }
+
+  /// Each language gets its own node, because the programs use the same queues.
+  private void checkInstall(String language) throws Exception {
+    try (LocalNode node = LocalNode.start(Nodes.server(directory))) {
+      Script.run(
+          "check-install-" + language,
+          Map.of("QUERATOR_URL", node.uri().toString()),
+          "../../sdk/check-install",
+          language);
+    }
   }
 }

@@ -1,6 +1,7 @@
 package io.querator.sdk;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.fail;
 
 import java.io.IOException;
 import java.nio.file.Files;
@@ -24,6 +25,9 @@ final class Script {
     if (!process.waitFor(LIMIT)) {
       process.descendants().forEach(ProcessHandle::destroyForcibly);
       process.destroyForcibly().waitFor();
+      fail(
+          "%s did not end within %d minutes. It printed:%n%s",
+          builder.command(), LIMIT.toMinutes(), Files.readString(log));
     }
     assertThat(process.exitValue())
         .as("%s printed:%n%s", builder.command(), Files.readString(log))
