@@ -111,10 +111,13 @@ final class BenchIT {
               NODE_JVM,
               "--node-settings=storages.0.commit-timeout=1s",
               "--directory=" + temporary);
-      awaitLine(bench, "batch 10: 1 of 20 s");
+      awaitLine(bench, " of 20 s");
 
       database.killPrimary();
-      awaitLine(bench, "batch 10: 5 of 20 s");
+      // A slow benchmark skips seconds, so this counts the lines instead of waiting for a number.
+      for (int line = 0; line < 4; line++) {
+        awaitLine(bench, " of 20 s");
+      }
       database.promote();
 
       String output = output(bench);
