@@ -44,17 +44,30 @@ abstract class SqlText implements TextDatabase {
   @Override
   public final List<String> lines() {
     try (Connection connection = connect()) {
-      List<String> lines = new ArrayList<>();
-      for (String definition : definitions(connection)) {
-        lines.add(definition.replaceAll("\\s+", " ").strip());
-      }
-      for (String table : tables(connection)) {
-        lines.addAll(rows(connection, table));
-      }
-      return lines;
+      return lines(connection);
     } catch (SQLException e) {
       throw new IllegalStateException(e);
     }
+  }
+
+  /// Starts again if the tables change meanwhile, as they do while a new node warms up.
+  private List<String> lines(Connection connection) throws SQLException {
+    List<String> tables = tables(connection);
+    List<String> lines = new ArrayList<>();
+    try {
+      for (String definition : definitions(connection)) {
+        lines.add(definition.replaceAll("\\s+", " ").strip());
+      }
+      for (String table : tables) {
+        lines.addAll(rows(connection, table));
+      }
+    } catch (SQLException e) {
+      if (tables(connection).equals(tables)) {
+        throw e;
+      }
+      return lines(connection);
+    }
+    return tables(connection).equals(tables) ? lines : lines(connection);
   }
 
   private List<String> rows(Connection connection, String table) throws SQLException {
