@@ -13,11 +13,13 @@ import io.querator.client.work.NewItem;
 import java.time.Duration;
 import java.util.Map;
 import org.junit.jupiter.api.Order;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.extension.ExtendWith;
 
 /// Cancelling, checkpoints and tasks behave the same in every SDK.
 @Order(2)
 @ExtendWith(Nodes.Shared.class)
+@Tag("long")
 class JobScenariosIT {
   private static final Duration LEASE = Duration.ofSeconds(9);
 

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.time.Duration;
 import java.util.Locale;
 import org.junit.jupiter.api.Order;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -13,6 +14,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 /// One item is one trace, across languages and nodes.
 @Order(3)
 @ExtendWith(Nodes.Shared.class)
+@Tag("long")
 final class TracesIT {
   @ParameterizedTest(name = "{0} to {1}")
   @CsvSource({

@@ -10,12 +10,14 @@ import java.util.List;
 import java.util.Set;
 import java.util.function.Consumer;
 import org.junit.jupiter.api.Order;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.extension.ExtendWith;
 
 /// In every SDK, a workflow has the effects that its code describes, or it dies with an
 /// explanation. The workflows share one worker, because starting it takes most of the time.
 @Order(2)
 @ExtendWith(Nodes.Shared.class)
+@Tag("long")
 class WorkflowScenariosIT {
   private static final int ATTEMPTS = 4;
 
