@@ -89,11 +89,14 @@ public final class Main {
   }
 
   /// Returns a hash of the commit and of all changes to it. Outside a git clone, changes cannot be
-  /// detected, so every call returns another value.
+  /// detected, so every call returns another value. `GIT` can name a git that is not on the PATH.
   private static String sourceFingerprint() throws IOException, InterruptedException {
     String script =
-        "git rev-parse HEAD && git diff --binary HEAD"
-            + " && git ls-files --others --exclude-standard | git hash-object --stdin-paths";
+        """
+        git=${GIT:-git}
+        "$git" rev-parse HEAD && "$git" diff --binary HEAD &&
+          "$git" ls-files --others --exclude-standard | "$git" hash-object --stdin-paths
+        """;
     Process git = start(List.of("sh", "-c", script));
     byte[] state = git.getInputStream().readAllBytes();
     return (git.waitFor() == 0 ? UUID.nameUUIDFromBytes(state) : UUID.randomUUID()).toString();

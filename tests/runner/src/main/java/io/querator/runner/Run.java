@@ -120,6 +120,7 @@ final class Run {
         }
       }
     }
+    progress.print((excluded.size() - 1) + " classes passed in the core, and are not repeated.");
     return Files.write(folder.resolve("passed-in-core.txt"), excluded);
   }
 
