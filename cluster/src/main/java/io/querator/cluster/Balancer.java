@@ -51,28 +51,13 @@ final class Balancer {
   private static final class Share {
     final NodeId node;
     final long hash;
-    final HomeCounts before;
-
-    /// How many partitions of each queue the node gains or loses in this plan.
-    final Map<Long, Integer> gained = new HashMap<>();
-
     int size;
     int quota;
 
-    Share(NodeId node, HomeCounts before) {
+    Share(NodeId node, int size) {
       this.node = node;
-      this.before = before;
+      this.size = size;
       hash = Hashes.of(node);
-      size = before.on(node);
-    }
-
-    void count(Placed partition, int change) {
-      size += change;
-      gained.merge(partition.queue(), change, Integer::sum);
-    }
-
-    int ofQueue(Placed partition) {
-      return before.ofQueueOn(partition.queue(), node) + gained.getOrDefault(partition.queue(), 0);
     }
 
     boolean hasRoom() {
@@ -87,9 +72,12 @@ final class Balancer {
   private static final class Plan {
     private final List<Share> shares;
     private final List<Placed> homeless = new ArrayList<>();
+    private final HomeCounts before;
+    private final Map<Long, int[]> spreads = new HashMap<>();
 
     Plan(SortedSet<NodeId> eligible, Collection<? extends Placed> partitions, HomeCounts counts) {
-      shares = eligible.stream().map(node -> new Share(node, counts)).toList();
+      before = counts;
+      shares = eligible.stream().map(node -> new Share(node, counts.on(node))).toList();
       giveQuotas(partitions.size());
       if (eligible.containsAll(counts.nodes()) && shares.stream().noneMatch(Share::hasTooMany)) {
         homeless.addAll(counts.homeless());
@@ -126,7 +114,7 @@ final class Balancer {
       SortedMap<PartitionKey, NodeId> moves = new TreeMap<>();
       for (Placed partition : homeless) {
         Share best = best(partition);
-        best.count(partition, 1);
+        count(best, partition, 1);
         moves.put(partition.key(), best.node);
       }
       return moves;
@@ -142,7 +130,7 @@ final class Balancer {
       queues.addAll(byQueue(share, owned));
       while (share.hasTooMany()) {
         List<Placed> most = queues.remove();
-        share.count(most.getLast(), -1);
+        count(share, most.getLast(), -1);
         homeless.add(most.removeLast());
         if (!most.isEmpty()) {
           queues.add(most);
@@ -162,22 +150,39 @@ final class Balancer {
       return queues.values();
     }
 
+    /// Returns how many partitions of the same queue each node has, in the order of `shares`.
+    private int[] spread(Placed partition) {
+      return spreads.computeIfAbsent(
+          partition.queue(),
+          queue -> shares.stream().mapToInt(one -> before.ofQueueOn(queue, one.node)).toArray());
+    }
+
+    private void count(Share share, Placed partition, int change) {
+      share.size += change;
+      spread(partition)[shares.indexOf(share)] += change;
+    }
+
     private Share best(Placed partition) {
+      int[] spread = spread(partition);
       Share best = null;
-      for (Share share : shares) {
-        if (share.hasRoom() && (best == null || isBetter(share, best, partition))) {
+      int fewest = Integer.MAX_VALUE;
+      long highest = Long.MIN_VALUE;
+      for (int i = 0; i < spread.length; i++) {
+        Share share = shares.get(i);
+        if (!share.hasRoom() || spread[i] > fewest) {
+          continue;
+        }
+        long score = score(share, partition);
+        if (spread[i] < fewest || score > highest) {
           best = share;
+          fewest = spread[i];
+          highest = score;
         }
       }
       if (best == null) {
         throw new IllegalStateException("the quotas do not hold all partitions");
       }
       return best;
-    }
-
-    private static boolean isBetter(Share share, Share than, Placed partition) {
-      int fewer = than.ofQueue(partition) - share.ofQueue(partition);
-      return fewer > 0 || (fewer == 0 && score(share, partition) > score(than, partition));
     }
   }
 
