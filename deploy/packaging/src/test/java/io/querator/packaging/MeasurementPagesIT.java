@@ -10,8 +10,8 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/// Runs the printed benchmarks and chaos runs, each page in a fresh clone. Together they take more
-/// than an hour.
+/// Runs the printed benchmarks and chaos runs, each page in a fresh clone. Together they take
+/// several hours.
 @Tag("measurement")
 final class MeasurementPagesIT {
   private static final String TRACING = "sdk/README.md";
