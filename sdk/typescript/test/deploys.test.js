@@ -105,14 +105,15 @@ async function deploy(tasks, options, run) {
   return logger.find(/changed|schedule/).map((each) => each.schedules ?? [each.setting, each.old, each.new]);
 }
 
-async function runOneJob(worker, task) {
-  await task.enqueue({});
+async function runUntilJobCompletes(worker, task) {
   void worker.run();
-  await until(() => worker.counts.completed > 0).finally(() => worker.stop());
+  // The node may give jobs to the lease call that the previous worker has aborted, so this enqueues until one arrives.
+  await until(async () => (await task.enqueue({})) && worker.counts.completed > 0).finally(() => worker.stop());
 }
 
 nodeTest("a worker changes only the run options that its task declares", async ({ client, queue }) => {
-  const start = (options) => deploy(new Tasks(queue, { client }), { cron: "0 0 29 2 *", ...options }, runOneJob);
+  const start = (options) =>
+    deploy(new Tasks(queue, { client }), { cron: "0 0 29 2 *", ...options }, runUntilJobCompletes);
   const schedule = async () => (await client.call("schedules.list", { queue_name: queue })).items[0];
   const options = () => schedule().then((each) => [each.overlap, each.catch_up, each.jitter]);
   await start({ overlap: "queue", catchUpMs: 30_000, jitterMs: 2000 });
@@ -129,7 +130,7 @@ nodeTest("a worker changes only the run options that its task declares", async (
 });
 
 nodeTest("a starting worker logs what it changes", async ({ client, queue }) => {
-  const start = (cron, settings) => deploy(new Tasks(queue, { client, ...settings }), { cron }, runOneJob);
+  const start = (cron, settings) => deploy(new Tasks(queue, { client, ...settings }), { cron }, runUntilJobCompletes);
   assert.deepEqual(await start("0 0 1 2 *"), []);
   assert.deepEqual(await start("0 0 2 2 *", { leaseTimeoutMs: 20_000 }), [
     ["lease_timeout", "1m0s", "20s"],

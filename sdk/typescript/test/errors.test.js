@@ -44,7 +44,8 @@ nodeTest("a worker survives whatever a handler or the logger throws", async ({ c
     if (attempts === 1) throw values[payload];
   };
   const worker = start(handle, { logger: { warn: (_, { error }) => String(error) } });
-  await until(() => worker.counts.completed === values.length);
+  // A retry can be counted after the next attempt has completed.
+  await until(() => worker.counts.completed === values.length && worker.counts.retried >= values.length);
   assert.deepEqual([worker.counts.retried, fallback.mock.callCount()], [values.length, values.length]);
 });
 

@@ -1,6 +1,6 @@
-// Runs the programs of the README, of the guide and of examples/next-route as they are.
+// Runs the programs of the README, of the guide and of examples/next-route.
 import assert from "node:assert/strict";
-import { cpSync, mkdirSync, mkdtempSync, readFileSync, rmSync, symlinkSync } from "node:fs";
+import { cpSync, mkdirSync, mkdtempSync, readFileSync, rmSync, symlinkSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { test } from "node:test";
 import { nodeTest, root, runNode } from "./support.js";
@@ -38,13 +38,16 @@ for (const [file, printed] of [
   });
 }
 
-nodeTest("next-route", async ({ t }) => {
+nodeTest("next-route", async ({ queue, t }) => {
   const folder = mkdtempSync(`${tmpdir()}/next-route-`);
   t.after(() => rmSync(folder, { recursive: true }));
   cpSync(`${root}../../examples/next-route`, folder, {
     recursive: true,
     filter: (path) => !path.endsWith("node_modules"),
   });
+  // Other examples on the same cluster also consume from "reports", and would take this job.
+  for (const file of [`${folder}/route.js`, `${folder}/serve.js`])
+    writeFileSync(file, readFileSync(file, "utf8").replaceAll('"reports"', `"${queue}-reports"`));
   mkdirSync(`${folder}/node_modules`);
   symlinkSync(root, `${folder}/node_modules/querator`);
 

@@ -118,6 +118,7 @@ for (const status of [401, 403, 404]) {
     await client.produce(queue, 1);
     const worker = start(() => {}, { client: new Client(url) });
     await until(() => worker.counts.completed === 1);
+    refused.delete("/v1/queue.extend"); // The worker checks for a cancel if it holds the item for two seconds.
     assert.deepEqual([...refused], ["/v1/queue.lease", "/v1/queue.complete"]);
   });
 }

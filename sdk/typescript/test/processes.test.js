@@ -74,9 +74,15 @@ nodeTest("an item that crashes the process takes no others with it", async ({ cl
       if (payload === 0) setTimeout(() => process.exit(9), 50);
       await new Promise((resolve) => setTimeout(resolve, payload === 0 || attempts === 1 ? 60_000 : 100));
     }).run();`;
-  let program = runProgram(t, text);
+  await until(runProgram(t, text).hasEnded);
+  // The last attempts get long leases, so that a slow call cannot kill a healthy item.
+  await client.updateQueue(queue, { leaseTimeoutMs: 600_000 });
+  await until(runProgram(t, text).hasEnded);
+  const left = await client.call("storage/items.list", { queue_name: queue });
+  const ids = left.items.filter((item) => item.is_leased).map((item) => item.id);
+  await client.call("queue.extend", { queue_name: queue, ids, lease_timeout: "1ms", exact: true });
+  const program = runProgram(t, text);
   await until(async () => {
-    if (program.hasEnded()) program = runProgram(t, text);
     const { waiting, leased, scheduled } = await client.queueStats(queue);
     return waiting + leased + scheduled === 0 && (await client.queueStats(dead)).waiting > 0;
   });

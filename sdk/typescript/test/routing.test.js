@@ -53,7 +53,10 @@ nodeTest("queues share the slots, and one queue can use them all", async ({ clie
 nodeTest("busy queues take turns, even with one slot", async ({ client, queue, newQueue, start }) => {
   const [queues, seen] = [[queue, await newQueue(), await newQueue()], []];
   for (const each of queues) await client.produceAll(each, items(100));
-  const worker = start((item) => seen.push(item.queue), { queues, concurrency: 1 });
+  // A queue gets no turn until its first lease call returns, so the first handler waits for all three calls.
+  const allLeased = Promise.all(queues.map((each) => until(async () => (await client.queueStats(each)).leased > 0)));
+  const worker = start((item) => allLeased.then(() => seen.push(item.queue)), { queues, concurrency: 1 });
+  await allLeased;
   await until(() => queues.every((each) => seen.filter((name) => name === each).length >= 5));
   await worker.stop();
   assert.ok(seen.length < 200, `one queue had to wait until ${seen.length} items were done`);

@@ -77,7 +77,7 @@ for (const [failure, answer] of Object.entries({
     const tap = tapped((send, number) => (verbOf(tap.calls[number - 1]) === "next" ? answer(send) : send()));
     const worker = start(() => {}, { client: tap.client, concurrency: 4 });
     await until(() => worker.counts.completed + worker.counts.lost === 4);
-    const [next, complete] = tap.calls.filter((call) => call.ids);
+    const [next, complete] = tap.calls.filter((call) => call.ids && verbOf(call) !== "extend");
     assert.deepEqual([verbOf(next), verbOf(complete), complete.ids], ["next", "complete", next.ids]);
     assert.deepEqual([worker.counts.lost, await stored(client, queue), warnings.length], [0, [], 1]);
   });
