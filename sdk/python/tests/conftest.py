@@ -5,7 +5,7 @@ from contextlib import ExitStack
 import pytest
 from worlds import World, simulated
 
-from querator import Client, Tasks, Worker
+from querator import Client, Tasks, Worker, _work_loop
 from querator.testing import local_node
 
 
@@ -32,6 +32,25 @@ def queue(client):
     client.create_queue(name, retry_delay=0.001)
     yield name
     client.delete_queue(name, force=True)
+
+
+@pytest.fixture
+def no_cancel_checks(monkeypatch):
+    """Keeps a stalled handler from causing the `queue.extend` call that checks for a cancel."""
+    monkeypatch.setattr(_work_loop, "_CANCEL_CHECK_SECONDS", 3600)
+
+
+@pytest.fixture
+def received(monkeypatch):
+    """The items that have reached a worker. A node counts an item as leased before its response arrives."""
+
+    def record(self, leases):
+        receive(self, leases)
+        items.extend(lease.item for lease in leases)
+
+    items, receive = [], _work_loop.WorkLoop._receive
+    monkeypatch.setattr(_work_loop.WorkLoop, "_receive", record)
+    return items
 
 
 @pytest.fixture(params=["node", "simulation", "crashes"])

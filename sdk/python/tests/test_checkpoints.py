@@ -362,7 +362,8 @@ def test_a_step_that_a_shutdown_cuts_short_is_not_stored(client, queue):
         return Done(item.once("copy", copy))
 
     runs, job = [], World(client, queue)
-    with Worker(queue, handle, client=client, grace=0):
+    # With a free slot, the worker would abort a lease call, which could take the released job.
+    with Worker(queue, handle, client=client, grace=0, concurrency=1):
         until(lambda: runs)
     with Worker(queue, handle, client=client):
         assert job.result() == "all"

@@ -17,8 +17,10 @@ def deploy(client, queue, caplog):
     def run(settings=None, **options):
         caplog.clear()
         tasks = Tasks(queue, client=client, **settings or {})
-        tasks.task(name="purge", **options)(lambda days=0: None).enqueue()
-        with tasks.worker() as worker:
+        # A worker that stops with its only slot in use leaves no lease call that could take the next job.
+        tasks.task(name="purge", **options)(lambda days=0: worker.stop()).enqueue()
+        worker = tasks.worker(concurrency=1)
+        with worker:
             until(lambda: worker.counts.completed)
         logged = [each.querator for each in caplog.records if "the worker changed" in each.message]
         return {each["setting"]: (each["old"], each["new"]) for each in logged}

@@ -101,6 +101,7 @@ def test_sys_exit_in_a_handlers_own_task_fails_only_its_item(client, queue):
 
 
 @pytest.mark.parametrize("code", [401, 403, 404])
+@pytest.mark.usefixtures("no_cancel_checks")
 def test_a_proxys_refusal_neither_ends_the_worker_nor_loses_a_result(url, client, queue, code):
     class Refusing(Tap):
         async def handle_async_request(self, request):

@@ -6,7 +6,7 @@ import re
 import runpy
 import subprocess
 import sys
-from contextlib import asynccontextmanager
+from contextlib import asynccontextmanager, nullcontext
 from pathlib import Path
 from subprocess import PIPE, STDOUT
 
@@ -105,7 +105,9 @@ def test_order_saga_releases_its_goods_when_no_worker_sees_its_end(client, queue
     exec((EXAMPLES / "order-saga/saga.py").read_text().replace("saga-orders", queue), example)
     tasks = example["tasks"]
     tasks.client = client
-    with tasks.worker():
+    # A worker that stops with its only slot in use leaves no lease call that could take the job again.
+    worker = tasks.worker(concurrency=1, middleware=[lambda _: nullcontext(worker.stop())])
+    with worker:
         job = example["order"].enqueue("piano", 9000, "2 Main Street")
         until(job.awaited_signals)
 

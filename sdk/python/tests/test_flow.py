@@ -107,6 +107,7 @@ class LosingAComplete(Tap):
         return await httpx.AsyncHTTPTransport.handle_async_request(self, request)
 
 
+@pytest.mark.usefixtures("no_cancel_checks")
 def test_a_group_does_not_go_on_behind_an_item_that_somebody_else_gave_back(url, client, queue):
     def handle(item):
         seen.append(item.payload)

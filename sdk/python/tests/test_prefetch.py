@@ -78,7 +78,7 @@ def test_runs_no_more_handlers_than_its_concurrency(client, queue, busy):
 
 
 @pytest.mark.parametrize("cause", ["stop", "overdue"])
-def test_releases_the_items_that_wait(client, queue, busy, monkeypatch, cause):
+def test_releases_the_items_that_wait(client, queue, busy, received, monkeypatch, cause):
     def handle(item):
         started.append(item)
         item.sleep(600)
@@ -86,7 +86,7 @@ def test_releases_the_items_that_wait(client, queue, busy, monkeypatch, cause):
     client.produce_all(queue, map(NewItem, range(4)))
     started = []
     with Worker(queue, handle, client=client, concurrency=1, prefetch=3, grace=0) as worker:
-        until(lambda: started and client.queue_stats(queue).leased == 4)
+        until(lambda: started and len(received) >= 4 and client.queue_stats(queue).leased == 4)
         if cause == "stop":
             worker.stop(grace=600)
         else:

@@ -4,7 +4,7 @@ import signal
 import sys
 
 import pytest
-from support import output_of, program, running, stored, until
+from support import expire_leases, output_of, program, running, stored, until
 
 from querator import NewItem
 
@@ -130,15 +130,19 @@ def test_an_item_that_crashes_its_worker_takes_no_other_with_it(url, client, que
                 os._exit(9)
             time.sleep(60 if item.attempts == 1 else 0.4)
 
-        Worker(QUEUE, handle).run()
+        Worker(QUEUE, handle, concurrency=4).run()
     """
     name = f"{queue}-crashing"
     client.create_queue(name, dead_queue=queue, max_attempts=2, lease_timeout=2, retry_delay=0.001)
     try:
         client.produce_all(name, [NewItem(n, reference=str(n)) for n in range(4)])
-        for _ in range(2):
-            with program(source, url, name) as process:
-                output_of(process, 9)
+        with program(source, url, name) as process:
+            output_of(process, 9)
+        # The last attempts get long leases, so that a stall cannot kill a healthy item.
+        client.update_queue(name, lease_timeout=600)
+        with program(source, url, name) as process:
+            output_of(process, 9)
+        expire_leases(client, name)
         with program(source, url, name):
             until(lambda: not stored(client, name) and stored(client, queue))
         dead = client.call("storage/items.list", {"queue_name": queue})["items"]

@@ -26,6 +26,7 @@ class Proxy(httpx.AsyncHTTPTransport):
         return await asyncio.to_thread(self.change, response) if verb == "next" else response
 
 
+@pytest.mark.usefixtures("no_cancel_checks")
 def test_stores_results_and_holds_no_more_items_than_it_has_slots(url, client, queue):
     def handle(item):
         held.append(client.queue_stats(queue).leased)
@@ -49,6 +50,7 @@ def test_only_completes_without_a_backlog_or_with_a_group(url, client, queue, it
     assert "next" not in proxy.verbs
 
 
+@pytest.mark.usefixtures("no_cancel_checks")
 def test_repeats_only_the_complete_if_the_response_is_lost(url, client, queue):
     client.produce(queue, 1)
     proxy = Proxy(lambda _: httpx.Response(504, text="<html>"))

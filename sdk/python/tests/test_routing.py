@@ -67,10 +67,10 @@ def test_one_queue_can_use_every_slot_while_others_are_empty_or_missing(client, 
         until(lambda: worker.counts.completed == 12)
 
 
-def test_busy_queues_take_turns_in_one_slot(client, queues):
+def test_busy_queues_take_turns_in_one_slot(client, queues, received):
     def handle(item):
         if not seen:  # Each queue has delivered its first item.
-            until(lambda: all(client.queue_stats(queue).leased for queue in queues))
+            until(lambda: {each.queue for each in received} == set(queues))
         assert alone.acquire(blocking=False)
         seen.append(item.queue)
         alone.release()
@@ -83,13 +83,14 @@ def test_busy_queues_take_turns_in_one_slot(client, queues):
     assert [set(seen[start : start + 3]) for start in (0, 3)] == [set(queues)] * 2
 
 
-def test_items_that_wait_for_a_slot_are_not_started_and_are_released_on_a_stop(client, queues):
+def test_items_that_wait_for_a_slot_are_not_started_and_are_released_on_a_stop(client, queues, received):
     for queue in queues:
         client.produce_all(queue, [NewItem(1), NewItem(2)])
     started = []
     with Worker(
         queues, lambda item: (started.append(item), item.sleep(600)), client=client, concurrency=1, grace=0
     ) as worker:
+        until(lambda: len(received) >= 3)
         until(lambda: started and [client.queue_stats(queue).leased for queue in queues] == [1, 1, 1])
     assert (len(started), worker.counts.released) == (1, 3)
     assert [client.queue_stats(queue).waiting for queue in queues] == [2, 2, 2]
@@ -105,6 +106,8 @@ def test_an_isolated_item_runs_alone_across_queues(url, client, queues):
     def handle(item):
         events.append(f"start {item.payload}")
         if item.payload == "running":
+            # The next wait must not mistake a lease call that has not arrived for one that has ended.
+            until(lambda: client.queue_stats(queues[2]).consumers)
             client.produce(queues[1], "suspect", kind="suspect")
             until(
                 lambda: client.queue_stats(queues[1]).leased and not client.queue_stats(queues[2]).consumers

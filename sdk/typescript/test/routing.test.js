@@ -54,8 +54,15 @@ nodeTest("busy queues take turns, even with one slot", async ({ client, queue, n
   const [queues, seen] = [[queue, await newQueue(), await newQueue()], []];
   for (const each of queues) await client.produceAll(each, items(100));
   // A queue gets no turn until its first lease call returns, so the first handler waits for all three calls.
-  const allLeased = Promise.all(queues.map((each) => until(async () => (await client.queueStats(each)).leased > 0)));
-  const worker = start((item) => allLeased.then(() => seen.push(item.queue)), { queues, concurrency: 1 });
+  const answered = new Set();
+  const tap = tapped(async (send, number) => {
+    const [response, call] = [await send(), tap.calls[number - 1]];
+    if (call.batch_size) answered.add(call.queue_name);
+    return response;
+  });
+  const allLeased = until(() => answered.size === queues.length);
+  const handle = (item) => allLeased.then(() => seen.push(item.queue));
+  const worker = start(handle, { client: tap.client, queues, concurrency: 1 });
   await allLeased;
   await until(() => queues.every((each) => seen.filter((name) => name === each).length >= 5));
   await worker.stop();
