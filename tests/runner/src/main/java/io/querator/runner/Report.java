@@ -72,7 +72,7 @@ final class Report {
         lines.add("FAILED " + failure.title() + ": " + String.join(" ", failure.reason()));
       } else {
         lines.add("FAILED " + failure.title());
-        failure.reason().stream().limit(linesEach - 1).forEach(line -> lines.add("    " + line));
+        shortened(failure.reason(), linesEach - 1).forEach(line -> lines.add("    " + line));
       }
     }
     for (String line : lines) {
@@ -84,5 +84,16 @@ final class Report {
         results.stream().mapToInt(ClassResult::passed).sum(),
         failures.size(),
         results.stream().mapToInt(ClassResult::skipped).sum());
+  }
+
+  /// Leaves out the middle, because a program's output has its errors at the end.
+  private static List<String> shortened(List<String> lines, int linesMax) {
+    if (lines.size() <= linesMax) {
+      return lines;
+    }
+    List<String> kept = new ArrayList<>(lines.subList(0, Math.max(2, linesMax / 3)));
+    kept.add("...");
+    kept.addAll(lines.subList(lines.size() - (linesMax - kept.size()), lines.size()));
+    return kept;
   }
 }

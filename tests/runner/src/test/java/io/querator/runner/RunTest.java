@@ -105,6 +105,19 @@ final class RunTest {
   }
 
   @Test
+  void printsBothEndsOfALongFailure() throws Exception {
+    outcomes.put(
+        "regular/AIT",
+        "<failure message='npm printed:%s&#10;the last case failed'/>"
+            .formatted("&#10;a case passed".repeat(500)));
+
+    assertThat(run("v1", false)).isFalse();
+
+    assertThat(output).containsSubsequence("npm printed:", "...", "the last case failed");
+    assertThat(output.lines()).hasSizeLessThan(100);
+  }
+
+  @Test
   void failsForASkippedTestUnlessItIsListed() throws Exception {
     outcomes.put("regular/AIT", "<skipped message='mongod is not on the PATH'/>");
     outcomes.put("regular/BIT", "<skipped/>");

@@ -27,10 +27,15 @@ final class Script {
       process.destroyForcibly().waitFor();
       fail(
           "%s did not end within %d minutes. It printed:%n%s",
-          builder.command(), LIMIT.toMinutes(), Files.readString(log));
+          builder.command(), LIMIT.toMinutes(), withoutPassedTests(log));
     }
     assertThat(process.exitValue())
-        .as("%s printed:%n%s", builder.command(), Files.readString(log))
+        .as("%s printed:%n%s", builder.command(), withoutPassedTests(log))
         .isZero();
+  }
+
+  /// Node's test runner prints a line for each test, and hundreds of them would hide a failure.
+  private static String withoutPassedTests(Path log) throws IOException {
+    return Files.readString(log).replaceAll("(?m)^ *✔ .*\\R", "");
   }
 }
