@@ -135,7 +135,7 @@ public final class Controller {
 
   /// Returns the time until [#tick] should be called, unless another heartbeat arrives first.
   public long waitNanos(long nowNanos) {
-    long due = tickedAt + TICK_NANOS - nowNanos;
+    long due = tickedAt + (fastForwards() ? NEWS_NANOS : TICK_NANOS) - nowNanos;
     if (resting != null && routine) {
       long rest = tickedAt + REST_NANOS - nowNanos;
       for (Member member : resting.members()) {
@@ -161,12 +161,17 @@ public final class Controller {
             ? elapsed
             : releaseWait.advance(latest, node -> isOverdue(node, nowNanos), elapsed);
     if (latest != null && startWait.holds(latest, heard, nowNanos)) {
-      return new Tick(id, advance, leaseMillis, List.of());
+      long millis = fastForwards() ? OwnershipTable.ELAPSED_MAX_MILLIS : advance;
+      return new Tick(id, millis, leaseMillis, List.of());
     }
     Tick tick = new Tick(id, advance, leaseMillis, List.copyOf(heard.values()));
     heard.clear();
     routine = true;
     return tick;
+  }
+
+  private boolean fastForwards() {
+    return latest != null && startWait.fastForwards(latest);
   }
 
   /// Returns how much of the time at rest is carried over to the next tick. The oldest heartbeat

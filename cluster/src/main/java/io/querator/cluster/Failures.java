@@ -12,7 +12,9 @@ record Failures(int count, long until, long last) {
   /// A node's failures are forgotten after this long without another failure.
   static final long FORGOTTEN_MILLIS = 600_000;
 
-  private static final long FIRST_MILLIS = 10_000;
+  /// The exclusion after a first failure.
+  static final long FIRST_MILLIS = 10_000;
+
   private static final long MOST_MILLIS = 300_000;
   private static final int DOUBLINGS_MAX = 5;
 

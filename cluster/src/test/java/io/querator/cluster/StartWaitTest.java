@@ -39,15 +39,40 @@ final class StartWaitTest {
     assertThat(table.view().partitions()).allMatch(one -> one.version() == index);
   }
 
-  /// The table keeps a minority of the failed nodes out for a while.
   @Test
-  void sharesThePartitionsAmongAMajorityAfterACrashOfAllSeeds() {
+  void sharesThePartitionsAmongAllSeedsAfterTheyHaveCrashed() {
     define(3_000);
     tick(1, A, B, C);
 
     restartOneAfterAnother();
 
-    assertThat(List.of(owned(A), owned(B), owned(C))).containsExactlyInAnyOrder(0L, 1_500L, 1_500L);
+    assertThat(List.of(owned(A), owned(B), owned(C))).containsOnly(1_000L);
+    assertThat(table.view().partitions()).allMatch(one -> one.version() == index);
+  }
+
+  @Test
+  void waitsLittleLongerThanTheOldMembershipsLast() {
+    define(10_000);
+    tick(1, A, B, C);
+    restarts++;
+    leader = elect();
+
+    tick(11, A, B, C);
+
+    assertThat(List.of(owned(A), owned(B), owned(C))).containsOnly(3_333L, 3_334L);
+  }
+
+  @Test
+  void leavesASurvivorItsWholeLeaseToFindTheNewLeader() {
+    define(3_000);
+    tick(1, C);
+    leader = elect();
+
+    tick(7, A, B);
+    tick(1, A, B, C);
+
+    assertThat(table.view().members()).hasSize(3);
+    assertThat(table.view().failovers()).isEmpty();
   }
 
   @Test
@@ -104,19 +129,25 @@ final class StartWaitTest {
     table.apply(++index, new Define(partitions, List.of()));
   }
 
+  /// Lets the time of this many regular ticks pass.
   private void tick(int times, NodeId... running) {
-    for (int i = 0; i < times; i++) {
-      now += Controller.TICK_NANOS;
+    long end = now + times * Controller.TICK_NANOS;
+    while (now < end) {
       leader.follow(table.view(), false);
+      now += leader.waitNanos(now);
       for (NodeId node : running) {
-        UUID process = new UUID(restarts, node.hashCode());
-        leader.heard(new Renewal(node, process, "api", "peer", true, 2, "1", 1, List.of()), now);
+        leader.heard(
+            new Renewal(node, process(node), "api", "peer", true, 2, "1", 1, List.of()), now);
       }
       table.apply(++index, leader.tick(now));
     }
   }
 
+  private UUID process(NodeId node) {
+    return new UUID(restarts, node.hashCode());
+  }
+
   private long owned(NodeId node) {
-    return table.view().partitions().stream().filter(one -> node.equals(one.owner())).count();
+    return table.view().partitions().stream().filter(one -> one.isOf(node, process(node))).count();
   }
 }
