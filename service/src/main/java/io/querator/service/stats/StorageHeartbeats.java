@@ -13,6 +13,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
+import java.util.concurrent.locks.LockSupport;
 import java.util.function.Consumer;
 import java.util.stream.Collectors;
 import org.slf4j.Logger;
@@ -32,8 +33,8 @@ public final class StorageHeartbeats {
   private final Storages storages;
   private final ClockWatch clocks;
 
-  /// One thread for each storage at most. A node whose heartbeats are late loses its partitions, so
-  /// they must not wait behind clients' requests.
+  /// One thread for each storage. A node whose heartbeats are late loses its partitions, so they
+  /// must wait neither behind clients' requests nor behind the tasks of the [ServiceThread].
   private final Executor probes = ControlPlane.pool("storage-heartbeat");
 
   private final Map<String, Long> answeredAt = new ConcurrentHashMap<>();
@@ -66,7 +67,7 @@ public final class StorageHeartbeats {
         .forEach(storage -> {
           long now = System.nanoTime();
           answeredAt.put(storage.name(), wasReached(storage) ? now : now - TIMEOUT.toNanos());
-          probe(storage);
+          thread.runInBackground(probes, () -> probeUntilClosed(storage));
         });
   }
 
@@ -80,20 +81,19 @@ public final class StorageHeartbeats {
     }
   }
 
-  private void probe(Storage storage) {
-    thread.runInBackground(
-        probes,
-        () -> {
-          try {
-            servers.putIfAbsent(storage.name(), storage.store().server());
-            clocks.compare(storage);
-            answered(storage);
-            compareServers(storage);
-          } catch (StorageException e) {
-            heartbeatFailed(storage, e);
-          }
-          thread.runOnBeat(INTERVAL, () -> probe(storage));
-        });
+  private void probeUntilClosed(Storage storage) {
+    while (!thread.isClosed()) {
+      try {
+        servers.putIfAbsent(storage.name(), storage.store().server());
+        clocks.compare(storage);
+        answered(storage);
+        compareServers(storage);
+      } catch (StorageException e) {
+        heartbeatFailed(storage, e);
+      }
+      LockSupport.parkNanos(
+          INTERVAL.toNanos() - Math.floorMod(System.nanoTime(), INTERVAL.toNanos()));
+    }
   }
 
   private void compareServers(Storage storage) {

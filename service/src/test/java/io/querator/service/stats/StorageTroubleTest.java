@@ -13,6 +13,7 @@ import java.time.Instant;
 import java.time.InstantSource;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import org.junit.jupiter.api.Test;
@@ -70,6 +71,25 @@ class StorageTroubleTest {
       assertThat(sender.thenApply(Thread::isVirtual))
           .succeedsWithin(Duration.ofMinutes(1))
           .isEqualTo(false);
+    }
+  }
+
+  @Test
+  void sendsHeartbeatsWhileTheServiceThreadIsBusy() {
+    AtomicLong ahead = new AtomicLong(-630);
+    Semaphore busy = new Semaphore(0);
+    try (ServiceThread thread = new ServiceThread()) {
+      Storages storages = new Storages(List.of(TestService.memory("main", 1)));
+      ClockWatch clocks =
+          TestService.clockWatch(storages, () -> Instant.now().plusSeconds(ahead.get()));
+      thread.run(busy::acquireUninterruptibly);
+
+      new StorageHeartbeats(thread, storages, clocks).begin(_ -> {});
+
+      await().atMost(Duration.ofMinutes(1)).until(() -> !clocks.troubles().isEmpty());
+      ahead.set(1);
+      await().atMost(Duration.ofMinutes(1)).until(() -> clocks.troubles().isEmpty());
+      busy.release();
     }
   }
 
