@@ -52,8 +52,7 @@ record GracefulLeave(ClusterMember member, Duration drainDelay, Duration shutdow
     });
     HandOver handOver = new HandOver(node, shutdownTimeout, System.nanoTime());
     while (ownsWhatOthersCanTake(member.view(), node)) {
-      if (member.isUnheard()
-          || !handOver.continues(member.view().partitions(), System.nanoTime())) {
+      if (!handOver.continues(member.view().partitions(), !member.isUnheard(), System.nanoTime())) {
         log.atWarn().log("not all partitions were handed over");
         return;
       }
@@ -70,11 +69,12 @@ record GracefulLeave(ClusterMember member, Duration drainDelay, Duration shutdow
               PATIENCE, Collections.max(List.of(PATIENCE, shutdownTimeout)), nowNanos));
     }
 
-    boolean continues(List<Ownership> partitions, long nowNanos) {
+    /// @param hasLeader false during an election or without a majority, when no release can end
+    boolean continues(List<Ownership> partitions, boolean hasLeader, long nowNanos) {
       List<Ownership> owned = partitions.stream().filter(one -> node.equals(one.owner())).toList();
       // Leaving in the middle of a release would fence a commit that is still running.
       boolean releases = owned.stream().anyMatch(one -> one.state() == Ownership.State.RELEASING);
-      return progress.continues(owned.size(), releases, nowNanos);
+      return progress.continues(owned.size(), releases && hasLeader, nowNanos);
     }
   }
 

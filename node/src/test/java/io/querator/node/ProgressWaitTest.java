@@ -38,7 +38,7 @@ final class ProgressWaitTest {
 
   private static int endOfHandOver(Duration timeout, IntFunction<List<Ownership>> atSecond) {
     var handOver = new GracefulLeave.HandOver(SELF, timeout, 0);
-    return endOf((second, nanos) -> handOver.continues(atSecond.apply(second), nanos));
+    return endOf((second, nanos) -> handOver.continues(atSecond.apply(second), true, nanos));
   }
 
   private static int endOfStart(IntFunction<List<Ownership>> atSecond) {
@@ -58,6 +58,17 @@ final class ProgressWaitTest {
     assertThat(
             endOfHandOver(MINUTE, second -> owned(SELF, State.SERVING, Math.min(second, 20), 99)))
         .isEqualTo(31);
+  }
+
+  @Test
+  void handsOverThroughAnElectionButGivesUpAfterTenSecondsWithoutALeader() {
+    var handOver = new GracefulLeave.HandOver(SELF, MINUTE, 0);
+    List<Ownership> releasing = owned(SELF, State.RELEASING, 0, 1);
+
+    int end =
+        endOf((second, nanos) -> handOver.continues(releasing, second >= 8 && second <= 20, nanos));
+
+    assertThat(end).isEqualTo(31);
   }
 
   @Test
