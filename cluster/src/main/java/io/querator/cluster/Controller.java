@@ -135,7 +135,7 @@ public final class Controller {
 
   /// Returns the time until [#tick] should be called, unless another heartbeat arrives first.
   public long waitNanos(long nowNanos) {
-    long due = tickedAt + (fastForwards() ? NEWS_NANOS : TICK_NANOS) - nowNanos;
+    long due = tickedAt + (fastForwards() ? StartWait.FAST_TICK_NANOS : TICK_NANOS) - nowNanos;
     if (resting != null && routine) {
       long rest = tickedAt + REST_NANOS - nowNanos;
       for (Member member : resting.members()) {

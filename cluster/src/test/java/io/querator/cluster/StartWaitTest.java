@@ -63,6 +63,18 @@ final class StartWaitTest {
   }
 
   @Test
+  void doesNotWaitForMembershipsThatOutlastItsLimit() {
+    define(1_000);
+    tick(1, A, B, C);
+    restarts++;
+    leader = elect();
+
+    tick(1, A, B, C);
+
+    assertThat(owned(A) + owned(B) + owned(C)).isEqualTo(1_000);
+  }
+
+  @Test
   void leavesASurvivorItsWholeLeaseToFindTheNewLeader() {
     define(3_000);
     tick(1, C);
