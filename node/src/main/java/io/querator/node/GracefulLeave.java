@@ -21,6 +21,9 @@ record GracefulLeave(ClusterMember member, Duration drainDelay, Duration shutdow
   /// How long it waits while the cluster takes none of its partitions.
   private static final Duration PATIENCE = Duration.ofSeconds(10);
 
+  /// How long it waits for a leader before the handover has begun.
+  private static final Duration ELECTION = Duration.ofSeconds(5);
+
   private static final long LOOK_MILLIS = 200;
 
   private static final Logger log = LoggerFactory.getLogger(GracefulLeave.class);
@@ -32,9 +35,8 @@ record GracefulLeave(ClusterMember member, Duration drainDelay, Duration shutdow
     CompletableFuture<Void> delay =
         new CompletableFuture<Void>()
             .completeOnTimeout(null, drainDelay.toMillis(), TimeUnit.MILLISECONDS);
-    if (member.drain(member.node(), true)) {
-      awaitEmpty(member.node());
-    }
+    member.drain(member.node(), true);
+    awaitEmpty(member.node());
     lastWork.run();
     delay.join();
     if (!member.leave()) {
@@ -52,12 +54,28 @@ record GracefulLeave(ClusterMember member, Duration drainDelay, Duration shutdow
     });
     HandOver handOver = new HandOver(node, shutdownTimeout, System.nanoTime());
     while (ownsWhatOthersCanTake(member.view(), node)) {
-      if (!handOver.continues(member.view().partitions(), !member.isUnheard(), System.nanoTime())) {
+      if (!keepsDraining(node)
+          || !handOver.continues(
+              member.view().partitions(), !member.isUnheard(), System.nanoTime())) {
         log.atWarn().log("not all partitions were handed over");
         return;
       }
       changed.copy().completeOnTimeout(null, LOOK_MILLIS, TimeUnit.MILLISECONDS).join();
     }
+  }
+
+  /// Repeats the request until the table shows it, because an election refuses or loses commands.
+  ///
+  /// @return false if the cluster seems to have no majority that could accept the request
+  private boolean keepsDraining(NodeId node) {
+    if (member.view().draining().contains(node)) {
+      return true;
+    }
+    if (member.silence().compareTo(ELECTION) > 0) {
+      return false;
+    }
+    member.drain(node, true);
+    return true;
   }
 
   /// Decides whether a handover is still worth waiting for.
@@ -69,7 +87,7 @@ record GracefulLeave(ClusterMember member, Duration drainDelay, Duration shutdow
               PATIENCE, Collections.max(List.of(PATIENCE, shutdownTimeout)), nowNanos));
     }
 
-    /// @param hasLeader false during an election or without a majority, when no release can end
+    /// @param hasLeader whether a leader has answered recently. No release can end without one
     boolean continues(List<Ownership> partitions, boolean hasLeader, long nowNanos) {
       List<Ownership> owned = partitions.stream().filter(one -> node.equals(one.owner())).toList();
       // Leaving in the middle of a release would fence a commit that is still running.
