@@ -51,7 +51,7 @@ public final class Controller {
   /// The maximum number of processes whose refused connections are counted.
   private static final int REFUSING_MAX = 256;
 
-  private static final int NANOS_PER_MILLI = 1_000_000;
+  static final int NANOS_PER_MILLI = 1_000_000;
 
   private final UUID id;
   private final long leaseMillis;

@@ -2,7 +2,6 @@ package io.querator.cluster;
 
 import java.util.Map;
 import java.util.Set;
-import java.util.concurrent.TimeUnit;
 
 /// After a restart of the whole cluster, lets the seed nodes join in the same tick. Otherwise the
 /// first node would be assigned every partition, open it, and then hand most of them over.
@@ -63,7 +62,7 @@ final class StartWait {
   }
 
   private boolean canOutwaitPenalty(OwnershipView view, long leftNanos) {
-    long leftMillis = TimeUnit.NANOSECONDS.toMillis(leftNanos);
+    long leftMillis = leftNanos / Controller.NANOS_PER_MILLI;
     return view.now() < penaltyEnd
         && view.members().stream().allMatch(one -> one.endsWithin(view.now(), leftMillis));
   }
