@@ -29,7 +29,9 @@ import org.junit.jupiter.params.provider.EnumSource;
 /// change.
 @Tag("long")
 final class IdleReadsIT {
-  private static final int QUEUES = 20;
+  /// With this many, a whole sample fits between two of MongoDB's listings of all collections. A
+  /// separate test checks how often those are made.
+  private static final int QUEUES = 120;
 
   @Test
   void onPostgres() throws IOException, SQLException {
@@ -46,7 +48,7 @@ final class IdleReadsIT {
     try (CountedDatabase counted = CountedDatabase.of(kind)) {
       try (TestServer node = counted.startNode()) {
         node.queue(info -> info, "q0");
-        long withOne = idleBytes(counted.proxy());
+        long withOne = medianIdleBytes(counted.proxy());
         for (int i = 1; i < QUEUES; i++) {
           node.queue(info -> info, "q" + i);
         }
@@ -100,6 +102,11 @@ final class IdleReadsIT {
     CountingProxy.Counts before = proxy.counts();
     var _ = store.databaseTime();
     return proxy.counts().since(before).responseBytes();
+  }
+
+  /// A single sample may happen to have fewer of the large responses.
+  private static long medianIdleBytes(CountingProxy proxy) {
+    return IntStream.range(0, 5).mapToLong(_ -> idleBytes(proxy)).sorted().toArray()[2];
   }
 
   /// Returns the average size of the next responses, once the node has stopped using partitions.
