@@ -10,8 +10,8 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/// Runs the printed benchmarks and chaos runs, each page in a fresh clone. Together they take
-/// several hours.
+/// Runs the shorter printed measurements, each page in a fresh clone. The long ones have classes of
+/// their own, such as [ChaosPageIT], because a resumed run repeats an unfinished class as a whole.
 @Tag("measurement")
 final class MeasurementPagesIT {
   private static final String TRACING = "sdk/README.md";
@@ -29,24 +29,12 @@ final class MeasurementPagesIT {
   void theCommandsSucceed(String page) throws IOException {
     try (Walkthrough reader = new Walkthrough(MeasurementPagesIT.class, page, directory)) {
       Shell shell = reader.shell();
-      shell.assumeInstalled("micromamba");
-      if (page.endsWith("performance.md") || page.startsWith("benchmarks/")) {
-        shell.assumeInstalled("rabbitmq-server", "redis-server");
-      }
-      if (page.startsWith("benchmarks/")) {
-        // The comparison across a network needs a newer Node.js than the SDK does.
-        String bin = System.getenv().getOrDefault("QUERATOR_TEST_NODEJS_BIN", "");
-        if (!bin.isEmpty()) {
-          shell.run("export PATH='" + bin + "':$PATH");
-        }
-      }
       String mongod = System.getenv().getOrDefault("QUERATOR_TEST_MONGOD", "");
       if (page.endsWith("mongodb.md")) {
         shell.assumeInstalled(mongod.isEmpty() ? "mongod" : mongod);
         shell.run("export QUERATOR_TEST_MONGOD='" + mongod + "'");
       }
-      reader.enterClone().replace("~/.cache/", directory + "/").replace("/opt/", directory + "/");
-      reader.typeRest();
+      reader.enterClone().typeRest();
     }
   }
 
