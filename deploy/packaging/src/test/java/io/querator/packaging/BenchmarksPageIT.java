@@ -5,9 +5,11 @@ import java.nio.file.Path;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.api.parallel.Isolated;
 
 /// Runs the commands of the benchmarks' README in a fresh clone.
 @Tag("measurement")
+@Isolated
 final class BenchmarksPageIT {
   private static final String PAGE = "benchmarks/README.md";
 

@@ -10,9 +10,11 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.api.parallel.Isolated;
 
 /// `git clone URL && ./querator`, and a program with the client's Maven artifact that calls it.
 @Tag("packages")
+@Isolated
 final class CloneIT {
   @TempDir private static Path directory;
   @AutoClose private static Shell shell;

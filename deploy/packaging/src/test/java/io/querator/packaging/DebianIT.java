@@ -7,9 +7,11 @@ import java.nio.file.Path;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.api.parallel.Isolated;
 
 /// The life of the `.deb` on a Debian without Java, under a real systemd.
 @Tag("packages")
+@Isolated
 final class DebianIT {
   private static final String SETTINGS = "/etc/querator/querator.yaml";
 

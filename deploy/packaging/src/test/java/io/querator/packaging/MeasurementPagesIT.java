@@ -7,12 +7,14 @@ import java.util.List;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.api.parallel.Isolated;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /// Runs the shorter printed measurements, each page in a fresh clone. The long ones have classes of
 /// their own, such as [ChaosPageIT], because a resumed run repeats an unfinished class as a whole.
 @Tag("measurement")
+@Isolated
 final class MeasurementPagesIT {
   private static final String TRACING = "sdk/README.md";
 

@@ -5,9 +5,11 @@ import java.nio.file.Path;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.api.parallel.Isolated;
 
 /// Runs the benchmarks of the manual's performance page in a fresh clone.
 @Tag("measurement")
+@Isolated
 final class PerformancePageIT {
   private static final String PAGE = "docs/operations/performance.md";
 
