@@ -41,7 +41,7 @@ abstract class MysqlTlsSuite {
     server =
         TestMysql.ownServer(
             kind,
-            "--ssl",
+            "--loose-ssl", // MariaDB needs this option, and MySQL 8.4 no longer has it.
             "--ssl-ca=" + trusted,
             "--ssl-cert=" + trusted,
             "--ssl-key=" + identity.key());
