@@ -159,7 +159,7 @@ public final class Workload implements AutoCloseable {
 
   /// Has all clients begin.
   public void start() {
-    threads.execute(new Pulse(run)::watch);
+    threads.execute(new Pulse(run.history(), run.clock())::watch);
     if (isOff()) {
       return;
     }
