@@ -65,10 +65,15 @@ final class ClusterCommandIT {
     Path temporary = directory.resolve("temporary");
     Process trial = startTrial("--port=0", "--directory=" + temporary);
     String started = awaitLine(trial, "quit ");
-    assertThat(started).contains("n1", "n2", "n3", "leader", "There are no queues.");
+    assertThat(started).contains("n1", "n2", "n3", "There are no queues.");
     Matcher matcher = ADDRESS.matcher(started);
     assertThat(matcher.find()).as(started).isTrue();
     String url = "--url=http://" + matcher.group(1);
+    // The first table has no leader if it was printed during an election.
+    await()
+        .atMost(PATIENCE)
+        .untilAsserted(
+            () -> assertThat(output(start("status", url))).containsPattern("active +leader"));
 
     say(trial, "kill n1");
     String killed = awaitLine(trial, "after the kill, every partition is served.");
