@@ -86,7 +86,8 @@ public final class TurnRows {
     assigned.add(head.position());
   }
 
-  /// Whether a row that was read is a waiting item: it is not deleted, moved, cleared or leased.
+  /// Whether a row that was read is not deleted, moved, cleared or leased. This is also true of
+  /// delayed items and of rows that await a transfer.
   public boolean waits(ItemHead head) {
     long position = head.position();
     return !changes.takes(position)
