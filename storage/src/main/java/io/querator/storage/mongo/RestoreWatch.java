@@ -203,8 +203,13 @@ final class RestoreWatch {
     long version = history.version();
     long election = history.elections();
     boolean suspended = history.isSuspended();
+    long knownElection;
     // Copied before the listing, so that a collection that is created meanwhile is not missed.
-    Map<String, BsonValue> before = known(names);
+    Map<String, BsonValue> before;
+    synchronized (this) {
+      knownElection = elections;
+      before = known(names);
+    }
     Map<String, BsonValue> now = connections.uuids(names);
     if (suspended && names == null && isBehind) {
       adoptUnlisted(before, now);
@@ -214,6 +219,9 @@ final class RestoreWatch {
     synchronized (this) {
       if (history.version() != version || history.elections() != election) {
         return;
+      }
+      if (elections != knownElection) {
+        return; // Another check has started over, so `before` describes the previous primary.
       }
       if (names == null) {
         listedAllNanos = System.nanoTime();
