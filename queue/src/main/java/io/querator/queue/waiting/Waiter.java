@@ -26,6 +26,9 @@ public final class Waiter {
   /// room's lock.
   boolean unknown;
 
+  /// Whether another node asks on behalf of the client. Guarded by the room's lock.
+  boolean forwarded;
+
   /// The only partition that may serve this request, or null for any. Guarded by the room's lock.
   @Nullable PartitionKey promisedTo;
 

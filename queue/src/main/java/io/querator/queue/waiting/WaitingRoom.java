@@ -46,6 +46,9 @@ public final class WaitingRoom {
 
   private int promised;
 
+  /// The number of requests that have entered the room and have not ended.
+  private int entered;
+
   private volatile int size;
   private volatile boolean hasPriorities;
   private volatile boolean hasTenants;
@@ -142,6 +145,18 @@ public final class WaitingRoom {
     }
   }
 
+  /// Like [#park], for a request that waits on another node. It does not occupy its client id,
+  /// because that node may give up on it, and the client's next request may then arrive here.
+  public Parked parkForwarded(Waiter waiter, PartitionKey partition) {
+    lock.lock();
+    try {
+      waiter.forwarded = true;
+      return park(waiter, partition);
+    } finally {
+      lock.unlock();
+    }
+  }
+
   /// Admits `waiter` without letting it wait yet. The turn that executes its [LeaseCommand.Next]
   /// calls [#begin].
   public Parked admit(Waiter waiter) {
@@ -172,10 +187,13 @@ public final class WaitingRoom {
     if (clients.contains(waiter.clientId)) {
       return Parked.DUPLICATE_CLIENT;
     }
-    if (clients.size() >= waitersMax) {
+    if (entered >= waitersMax) {
       return Parked.FULL;
     }
-    clients.add(waiter.clientId);
+    entered++;
+    if (!waiter.forwarded) {
+      clients.add(waiter.clientId);
+    }
     consumers.enter(waiter.clientId);
     return Parked.WAITING;
   }
@@ -430,7 +448,10 @@ public final class WaitingRoom {
     waiting.remove(waiter);
     promise(waiter, null);
     waiter.state = Waiter.State.DONE;
-    clients.remove(waiter.clientId);
+    entered--;
+    if (!waiter.forwarded) {
+      clients.remove(waiter.clientId);
+    }
     consumers.leave(waiter.clientId);
     size = waiting.size();
   }

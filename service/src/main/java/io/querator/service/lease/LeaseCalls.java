@@ -422,7 +422,7 @@ public final class LeaseCalls {
       // Flow control holds back all items. The other node gets a hint when that changes.
       return new LeaseAnswer.Ended(Reason.TIMEOUT);
     }
-    if (room.park(waiter, slot.key()) != WaitingRoom.Parked.WAITING) {
+    if (room.parkForwarded(waiter, slot.key()) != WaitingRoom.Parked.WAITING) {
       return new LeaseAnswer.Ended(Reason.OVERLOADED);
     }
     long until = Math.min(deadline, in(HERE_MICROS));

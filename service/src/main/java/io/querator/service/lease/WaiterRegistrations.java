@@ -71,8 +71,8 @@ final class WaiterRegistrations {
   }
 
   /// Returns whether a client's request may wait on another node. That is the case if the client
-  /// has no request waiting here, or if the request here began later, in which case it is now
-  /// rejected.
+  /// has no request waiting here, or if the request here began later. The later request is then
+  /// rejected, unless the earlier one has ended.
   ///
   /// @param begun when the other request arrived, in microseconds since 1970
   boolean yields(String client, long begun) {
@@ -197,10 +197,24 @@ final class WaiterRegistrations {
         if (call.begun() <= other) {
           return false;
         }
-        refused = true;
-        executor.execute(this::refuse);
+        executor.execute(this::refuseIfDuplicate);
       }
       return true;
+    }
+
+    /// The registrar's question may be about a request that had ended before this one began, so the
+    /// other nodes must confirm that an earlier request is still waiting.
+    private void refuseIfDuplicate() {
+      if (peers.others().stream().anyMatch(node -> peers.yields(node, call) == Answer.NO)) {
+        refuse();
+        return;
+      }
+      lock.lock();
+      try {
+        at = null; // The registrar has dropped this request, so it must register again.
+      } finally {
+        lock.unlock();
+      }
     }
 
     private void refuse() {

@@ -7,8 +7,10 @@ import io.querator.cluster.NodeId;
 import io.querator.queue.LeaseCommand.GiveBack;
 import io.querator.queue.LeasedItem;
 import io.querator.queue.Outcome.Reason;
+import io.querator.queue.budget.Reservation;
 import io.querator.queue.waiting.LeaseAnswer;
 import io.querator.queue.waiting.Waiter;
+import io.querator.queue.waiting.WaitingRoom.Parked;
 import io.querator.service.NoPeers;
 import io.querator.service.OpenPartition;
 import io.querator.service.Queues;
@@ -38,6 +40,7 @@ import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -92,6 +95,33 @@ class LeaseCallsTest {
 
     assertThat(again.id()).isEqualTo(first.id());
     assertThat(again.attempts()).isEqualTo(1);
+    slot.close(Reason.SHUTDOWN).join();
+  }
+
+  /// The other node has given up on its question, and the client's next request comes here.
+  @Test
+  void admitsAClientWhoseForwardedRequestIsStillBeingServed() {
+    LeaseCalls calls = calls(() -> List.of(slot), new NoPeers());
+    OpenPartition.in(slot, calls.room(), clock);
+    slot.call(TestService.items(null, "a"), in(Duration.ofMinutes(1)));
+    Waiter next = new Waiter("client", 1);
+    CompletableFuture<Parked> admitted = new CompletableFuture<>();
+    Consumer<Reservation> beforeAnswer =
+        memory -> {
+          memory.close();
+          admitted.complete(calls.room().admit(next));
+        };
+
+    await()
+        .atMost(Duration.ofMinutes(1))
+        .until(() -> {
+          Waiter forwarded = new Waiter("client", 1, null, beforeAnswer);
+          var _ = calls.leaseHere(forwarded, slot, in(Duration.ofMinutes(1)));
+          return admitted.isDone();
+        });
+
+    assertThat(admitted).isCompletedWithValue(Parked.WAITING);
+    assertThat(calls.room().park(new Waiter("client", 1))).isEqualTo(Parked.DUPLICATE_CLIENT);
     slot.close(Reason.SHUTDOWN).join();
   }
 

@@ -31,6 +31,7 @@ class WaiterRegistrationsTest {
   private List<NodeId> others = List.of(new NodeId("b"), new NodeId("c"));
   private List<Stay> stays = List.of(new Stay(new UUID(0, 1), 1), new Stay(new UUID(0, 2), 1));
   private Answer answer = Answer.YES;
+  private List<NodeId> withEarlierCall = List.of(new NodeId("c"));
   private Runnable asked = () -> {};
 
   private final PartitionSlot lowest =
@@ -50,6 +51,7 @@ class WaiterRegistrationsTest {
         Map.of(
             "others", _ -> others,
             "stays", _ -> stays,
+            "yields", arguments -> withEarlierCall.contains(arguments[0]) ? Answer.NO : Answer.YES,
             "register",
                 arguments -> {
                   sent.add(
@@ -186,6 +188,22 @@ class WaiterRegistrationsTest {
       assertThat(registrations.yields("x", 101)).as("has its answer").isTrue();
     }
     assertThat(registrations.yields("x", 101)).isTrue();
+  }
+
+  @Test
+  void keepsWaitingAndRegistersAgainIfTheEarlierCallHasEnded() {
+    lowest.ownedBy(new NodeId("b"), true);
+    withEarlierCall = List.of();
+    Waiter waiter = new Waiter("x", 1);
+    try (Registration registration = waiting(waiter, 100)) {
+      registration.follow();
+
+      assertThat(registrations.yields("x", 99)).isTrue();
+      registration.follow();
+
+      assertThat(waiter.answer()).isNotDone();
+    }
+    assertThat(sent).containsExactly("register at b: x", "register at b: x", "unregister at b");
   }
 
   @Test
