@@ -81,7 +81,7 @@ public final class WaitingRoom {
   public List<String> clients(int max) {
     lock.lock();
     try {
-      return waiting.keySet().stream().limit(max).map(Waiter::clientId).toList();
+      return waiting.keySet().stream().limit(max).map(Waiter::clientId).distinct().toList();
     } finally {
       lock.unlock();
     }

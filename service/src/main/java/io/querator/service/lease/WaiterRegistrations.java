@@ -205,9 +205,11 @@ final class WaiterRegistrations {
     /// The registrar's question may be about a request that had ended before this one began, so the
     /// other nodes must confirm that an earlier request is still waiting.
     private void refuseIfDuplicate() {
-      if (peers.others().stream().anyMatch(node -> peers.yields(node, call) == Answer.NO)) {
-        refuse();
-        return;
+      for (NodeId node : peers.others()) {
+        if (waits() && peers.yields(node, call) == Answer.NO) {
+          refuse();
+          return;
+        }
       }
       lock.lock();
       try {

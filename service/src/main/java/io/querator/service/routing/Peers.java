@@ -80,8 +80,8 @@ public interface Peers {
   /// Removes the registration of a lease request that has stopped waiting.
   void unregister(NodeId registrar, WaitingCall call);
 
-  /// Asks whether `call` may wait although its client is registered as waiting on `holder`. The
-  /// answer is `YES` if that node has left the cluster. See
+  /// Asks whether `call` may wait although its client may have a request on `holder`. The answer is
+  /// `YES` if that node has left the cluster. See
   /// [io.querator.service.lease.WaiterRegistrations#yields].
   Answer yields(NodeId holder, WaitingCall call);
 
