@@ -54,6 +54,10 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 /// What it costs a node to take over partitions that are in use, from raising their epochs to the
 /// end of their first turns. A restart opens them in the same way as a failover.
+///
+/// The class runs alone because it compares two restarts. Both must include the node's whole
+/// warm-up, which ends early if one of its calls takes a second.
+@Tag("timed")
 @Tag("long")
 final class OpeningCostIT {
   private static final int QUEUES = 16;
