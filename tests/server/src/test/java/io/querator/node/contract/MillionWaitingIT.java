@@ -30,7 +30,8 @@ class MillionWaitingIT {
       FROM (SELECT * FROM %1$s ORDER BY position LIMIT 1) job, generate_series(%3$d, %4$d) AS n;
 
       INSERT INTO querator.state
-      SELECT partition, kind, replace(key, '%2$s', lpad(n::text, 27, '0')), value
+      SELECT partition, kind, replace(key, '%2$s', lpad(n::text, 27, '0')),
+        decode(replace(encode(value, 'escape'), '%2$s', lpad(n::text, 27, '0')), 'escape')
       FROM querator.state, generate_series(%3$d, %4$d) AS n WHERE key LIKE '%2$s%%'
       """;
 
