@@ -12,7 +12,6 @@ import io.querator.client.QueratorException;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.HashSet;
-import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.PriorityQueue;
 import java.util.Set;
@@ -47,9 +46,8 @@ public final class Injector {
   /// Nodes that something is done to, which are left alone by other faults.
   private final Set<String> busy = new HashSet<>();
 
-  /// The nodes that were started with a clock that was behind, so that their retries do not come
-  /// due.
-  private final Set<String> startedBehind = new LinkedHashSet<>();
+  /// Whether any node was started with a clock that was an hour ahead or behind.
+  private boolean startedWithWrongClock;
 
   private int added;
 
@@ -95,7 +93,9 @@ public final class Injector {
     while (!mends.isEmpty()) {
       mend(mends.remove());
     }
-    restartNodesBehind();
+    if (startedWithWrongClock) {
+      skipAnHour();
+    }
   }
 
   /// @return false if the run is to end, or the step is postponed beyond the end of the plan
@@ -503,9 +503,7 @@ public final class Injector {
         () -> {
           cluster.moveClock(node, millis);
           if (starts) {
-            if (millis < 0) {
-              startedBehind.add(node);
-            }
+            startedWithWrongClock = true;
             cluster.kill(node);
             cluster.start(node);
           }
@@ -513,13 +511,17 @@ public final class Injector {
         () -> cluster.moveClock(node, 0));
   }
 
-  /// Up to version 0.4.0, a node reads the wall clock only at its start, so it needs a restart.
-  private void restartNodesBehind() throws IOException, InterruptedException {
-    for (String node : startedBehind) {
-      progress.accept("restarting " + node + " with the correct time");
+  /// Restarts all nodes an hour ahead, so that the run need not wait that long for delayed items. A
+  /// node that started ahead has stored due times that are an hour away for the other nodes. Up to
+  /// version 0.4.0, a node that started behind also stays behind until it restarts.
+  private void skipAnHour() throws IOException, InterruptedException {
+    for (String node : cluster.living()) {
+      progress.accept("restarting " + node + " an hour ahead, so that all delays end");
       long since = clock.getAsLong();
       cluster.kill(node);
+      cluster.moveClock(node, HOUR_MILLIS);
       cluster.start(node);
+      cluster.moveClock(node, 0);
       record(FaultKind.MOVE_CLOCK.text(), node, since, clock.getAsLong(), false);
     }
   }

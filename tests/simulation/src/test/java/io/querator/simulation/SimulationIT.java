@@ -42,6 +42,17 @@ final class SimulationIT {
     assertThat(again.lastLine()).isEqualTo(first.lastLine());
   }
 
+  /// In this seed's plan, a node starts an hour ahead, stores delays, and loses its partitions.
+  @Test
+  @Tag("long")
+  void deliversItemsThatWereDelayedByAWrongClock() throws Exception {
+    Run run =
+        simulate(
+            "--seed 2 --faults move-clock,kill-node --load 5 --workflows 0 --jobs 0 --sagas 0");
+
+    assertThat(run.status).as(run.output).isZero();
+  }
+
   @Test
   void passesAHandover() throws Exception {
     passes("handover");
