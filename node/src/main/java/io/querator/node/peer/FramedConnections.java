@@ -49,6 +49,7 @@ final class FramedConnections implements AutoCloseable {
   private final Set<FramedConnection> open = new HashSet<>();
   private final Map<Target, Deque<FramedConnection>> idle = new HashMap<>();
   private final Map<Target, Long> declinedAtNanos = new HashMap<>();
+  private final Map<Target, Long> unreachableAtNanos = new HashMap<>();
   private boolean closed;
 
   /// @param address `host:port`
@@ -68,9 +69,20 @@ final class FramedConnections implements AutoCloseable {
   /// @param validateAfter a connection that was idle for longer is checked before it is used
   /// @param idleMax a connection that was idle for longer is closed; less than [Frame#ARRIVAL_MAX]
   /// @param askAgainAfter how often a node that has declined an upgrade is asked again
-  record Timeouts(Duration validateAfter, Duration idleMax, Duration askAgainAfter) {
-    static final Timeouts DEFAULT =
-        new Timeouts(PeerConnections.TRUSTED, Duration.ofSeconds(20), Duration.ofSeconds(30));
+  /// @param reconnectAfter how long no connection to a node is opened after an attempt has failed
+  record Timeouts(
+      Duration validateAfter, Duration idleMax, Duration askAgainAfter, Duration reconnectAfter) {
+    /// Messages always try to connect, because the cluster learns from them that a node is gone.
+    static final Timeouts MESSAGES = reconnectingAfter(Duration.ZERO);
+
+    /// While an owner is down, hundreds of forwarded calls retry. A connection for each retry would
+    /// keep the node too busy to meet their deadlines.
+    static final Timeouts CALLS = reconnectingAfter(Duration.ofMillis(50));
+
+    static Timeouts reconnectingAfter(Duration pause) {
+      return new Timeouts(
+          PeerConnections.TRUSTED, Duration.ofSeconds(20), Duration.ofSeconds(30), pause);
+    }
   }
 
   /// @param connectionsMax the limit for all nodes together, including idle connections
@@ -106,6 +118,10 @@ final class FramedConnections implements AutoCloseable {
     if (reused == null && hasDeclined(to)) {
       return null;
     }
+    if (reused == null && isUnreachable(to)) {
+      throw new PeerException(
+          Kind.NOT_EXECUTED, to.node() + " could not be reached just now", null);
+    }
     FramedConnection connection = reused == null ? create() : reused;
     if (connection == null) {
       return null;
@@ -140,10 +156,11 @@ final class FramedConnections implements AutoCloseable {
       boolean upgraded = connection.upgrade(to.address(), upgrades.apply(to.node()));
       noteAnswer(to, upgraded);
       return upgraded;
-    } catch (ConnectException e) {
-      throw new PeerException(Kind.REFUSED, to.node() + " is not there", e);
     } catch (IOException | IllegalArgumentException e) {
-      throw new PeerException(Kind.NOT_EXECUTED, to.node() + " cannot be reached", e);
+      noteUnreachable(to);
+      throw e instanceof ConnectException
+          ? new PeerException(Kind.REFUSED, to.node() + " is not there", e)
+          : new PeerException(Kind.NOT_EXECUTED, to.node() + " cannot be reached", e);
     }
   }
 
@@ -186,6 +203,15 @@ final class FramedConnections implements AutoCloseable {
     FramedConnection connection = new FramedConnection();
     open.add(connection);
     return connection;
+  }
+
+  private synchronized void noteUnreachable(Target to) {
+    unreachableAtNanos.put(to, System.nanoTime());
+  }
+
+  private synchronized boolean isUnreachable(Target to) {
+    Long at = unreachableAtNanos.get(to);
+    return at != null && System.nanoTime() - at < timeouts.reconnectAfter().toNanos();
   }
 
   private synchronized void noteAnswer(Target to, boolean upgraded) {
@@ -243,8 +269,8 @@ final class FramedConnections implements AutoCloseable {
     }
   }
 
-  /// Closes the connections that have been idle for too long, and forgets old refusals to upgrade.
-  /// The owner calls this every few seconds.
+  /// Closes the connections that have been idle for too long, and forgets old failures. The owner
+  /// calls this every few seconds.
   synchronized void expire() {
     for (Deque<FramedConnection> connections : idle.values()) {
       while (!connections.isEmpty()
@@ -255,6 +281,7 @@ final class FramedConnections implements AutoCloseable {
     idle.values().removeIf(Deque::isEmpty);
     long now = System.nanoTime();
     declinedAtNanos.values().removeIf(at -> now - at >= FORGET_AFTER.toNanos());
+    unreachableAtNanos.keySet().removeIf(to -> !isUnreachable(to));
   }
 
   /// Ends all requests in flight.

@@ -125,12 +125,17 @@ public final class PeerClient implements PeerLink, AutoCloseable {
     this.addresses = requireNonNull(addresses, "addresses");
     int toOne = Math.max(1, callsMax / 2);
     int framed = callsMax / CALLS_PER_FRAMED;
-    calls = new Lane(frames(framed, Frame.PATH, tls), http(toOne - framed, callsMax - framed, tls));
+    calls =
+        new Lane(
+            frames(framed, Timeouts.CALLS, Frame.PATH, tls),
+            http(toOne - framed, callsMax - framed, tls));
     messages =
-        new Lane(frames(MESSAGES_MAX, Frame.PATH, tls), http(MESSAGES_MAX, Integer.MAX_VALUE, tls));
+        new Lane(
+            frames(MESSAGES_MAX, Timeouts.MESSAGES, Frame.PATH, tls),
+            http(MESSAGES_MAX, Integer.MAX_VALUE, tls));
     control =
         new Lane(
-            frames(MESSAGES_MAX, Frame.URGENT_PATH, tls),
+            frames(MESSAGES_MAX, Timeouts.MESSAGES, Frame.URGENT_PATH, tls),
             http(MESSAGES_MAX, Integer.MAX_VALUE, tls));
   }
 
@@ -138,9 +143,10 @@ public final class PeerClient implements PeerLink, AutoCloseable {
     return new PeerConnections(toOne, toAll, PeerConnections.TRUSTED, names, watchdog, tls);
   }
 
-  private FramedConnections frames(int toAll, String path, @Nullable Supplier<SSLContext> tls) {
+  private FramedConnections frames(
+      int toAll, Timeouts timeouts, String path, @Nullable Supplier<SSLContext> tls) {
     FramedConnections frames =
-        new FramedConnections(toAll, Timeouts.DEFAULT, names, tls, to -> upgrade(to, path));
+        new FramedConnections(toAll, timeouts, names, tls, to -> upgrade(to, path));
     PeerConnections.every(watchdog, PeerConnections.IDLE_LOOK, frames::expire);
     return frames;
   }

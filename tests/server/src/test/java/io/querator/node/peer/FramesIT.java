@@ -169,6 +169,16 @@ final class FramesIT {
     return catchThrowableOfType(PeerException.class, call::get).kind();
   }
 
+  private static Kind failure(FramedConnections connections, Target to) {
+    return failure(() -> connections.send(to, frame(ECHO, LONG), ResponseMemory.NONE));
+  }
+
+  private Target stoppedNode() {
+    try (HttpServer other = server()) {
+      return new Target(SERVER, "127.0.0.1:" + other.port());
+    }
+  }
+
   private static <T> CompletableFuture<T> inBackground(Supplier<T> call) {
     return CompletableFuture.supplyAsync(call, Thread::startVirtualThread);
   }
@@ -208,8 +218,10 @@ final class FramesIT {
 
   @Test
   void asksForTheUpgradeAgainOnlyAfterAWhileAndInTheBackground() {
-    try (FramedConnections rarely = connections(5, new Timeouts(NEVER, NEVER, NEVER));
-        FramedConnections often = connections(5, new Timeouts(NEVER, NEVER, Duration.ZERO))) {
+    try (FramedConnections rarely =
+            connections(5, new Timeouts(NEVER, NEVER, NEVER, Duration.ZERO));
+        FramedConnections often =
+            connections(5, new Timeouts(NEVER, NEVER, Duration.ZERO, Duration.ZERO))) {
       acceptsFrames = false;
       assertThat(rarely.send(target(), frame(ECHO, LONG), ResponseMemory.NONE)).isNull();
       assertThat(often.send(target(), frame(ECHO, LONG), ResponseMemory.NONE)).isNull();
@@ -320,7 +332,7 @@ final class FramesIT {
 
   @Test
   void leavesARequestToHttpWhenAllConnectionsAreInUseAndEndsThemOnClose() {
-    FramedConnections one = connections(1, Timeouts.DEFAULT);
+    FramedConnections one = connections(1, Timeouts.MESSAGES);
     var first =
         inBackground(
             () -> failure(() -> one.send(target(), frame(HANG, LONG), ResponseMemory.NONE)));
@@ -335,7 +347,7 @@ final class FramesIT {
   @Test
   void keepsUsingAConnectionThatItHasChecked() {
     try (FramedConnections connections =
-        connections(1, new Timeouts(Duration.ZERO, NEVER, NEVER))) {
+        connections(1, new Timeouts(Duration.ZERO, NEVER, NEVER, Duration.ZERO))) {
       echo(connections);
 
       assertThat(echo(connections)).isEqualTo(HELLO);
@@ -344,9 +356,42 @@ final class FramesIT {
   }
 
   @Test
+  void doesNotConnectAgainRightAfterAFailedAttempt() {
+    Target gone = stoppedNode();
+    try (FramedConnections connections = connections(1, Timeouts.reconnectingAfter(NEVER))) {
+      assertThat(failure(connections, gone)).isEqualTo(Kind.REFUSED);
+      connections.expire();
+
+      assertThat(failure(connections, gone)).isEqualTo(Kind.NOT_EXECUTED);
+      assertThat(echo(connections)).as("the response from another address").isEqualTo(HELLO);
+    }
+  }
+
+  @Test
+  void connectsAgainAfterThePauseAlthoughCallsKeepComing() {
+    Target gone = stoppedNode();
+    try (FramedConnections connections = connections(1, Timeouts.CALLS)) {
+      assertThat(failure(connections, gone)).isEqualTo(Kind.REFUSED);
+
+      await()
+          .pollInterval(Duration.ofMillis(1))
+          .until(() -> failure(connections, gone) == Kind.REFUSED);
+    }
+  }
+
+  @Test
+  void triesToConnectForEveryMessage() {
+    server.close();
+
+    for (int i = 0; i < 10; i++) {
+      assertThat(failure(() -> client.call(SERVER, "echo", HELLO, LONG))).isEqualTo(Kind.REFUSED);
+    }
+  }
+
+  @Test
   void closesIdleConnections() {
     try (FramedConnections connections =
-        connections(1, new Timeouts(NEVER, Duration.ZERO, NEVER))) {
+        connections(1, new Timeouts(NEVER, Duration.ZERO, NEVER, Duration.ZERO))) {
       echo(connections);
 
       connections.expire();
@@ -359,7 +404,7 @@ final class FramesIT {
   @Test
   void finishesARequestWhileItStopsAndThenTellsTheSenderToClose() throws IOException {
     try (FramedConnection idle = connect(upgrade());
-        FramedConnections connections = connections(1, Timeouts.DEFAULT)) {
+        FramedConnections connections = connections(1, Timeouts.MESSAGES)) {
       Target target = target();
       CompletableFuture<Response> inFlight =
           inBackground(() -> connections.send(target, frame(HANG, LONG), ResponseMemory.NONE));
