@@ -12,6 +12,7 @@ import io.querator.client.QueratorException;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.HashSet;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.PriorityQueue;
 import java.util.Set;
@@ -46,8 +47,11 @@ public final class Injector {
   /// Nodes that something is done to, which are left alone by other faults.
   private final Set<String> busy = new HashSet<>();
 
-  /// Whether any node was started with a clock that was an hour ahead or behind.
-  private boolean startedWithWrongClock;
+  /// The nodes that were started with a clock that was behind, so that their retries do not come
+  /// due.
+  private final Set<String> startedBehind = new LinkedHashSet<>();
+
+  private boolean anyStartedAhead;
 
   private int added;
 
@@ -93,9 +97,7 @@ public final class Injector {
     while (!mends.isEmpty()) {
       mend(mends.remove());
     }
-    if (startedWithWrongClock) {
-      skipAnHour();
-    }
+    makeDelayedItemsDue();
   }
 
   /// @return false if the run is to end, or the step is postponed beyond the end of the plan
@@ -503,7 +505,11 @@ public final class Injector {
         () -> {
           cluster.moveClock(node, millis);
           if (starts) {
-            startedWithWrongClock = true;
+            if (millis < 0) {
+              startedBehind.add(node);
+            } else {
+              anyStartedAhead = true;
+            }
             cluster.kill(node);
             cluster.start(node);
           }
@@ -511,17 +517,18 @@ public final class Injector {
         () -> cluster.moveClock(node, 0));
   }
 
-  /// Restarts all nodes an hour ahead, so that the run need not wait that long for delayed items. A
-  /// node that started ahead has stored due times that are an hour away for the other nodes. Up to
-  /// version 0.4.0, a node that started behind also stays behind until it restarts.
-  private void skipAnHour() throws IOException, InterruptedException {
-    for (String node : cluster.living()) {
-      progress.accept("restarting " + node + " an hour ahead, so that all delays end");
+  /// A node that started ahead has stored due times that are an hour away for the other nodes, so
+  /// all nodes then skip that hour. Otherwise only those that started behind need a restart,
+  /// because up to version 0.4.0 a node reads the wall clock only at its start.
+  private void makeDelayedItemsDue() throws IOException, InterruptedException {
+    for (String node : anyStartedAhead ? cluster.living() : startedBehind) {
+      progress.accept(
+          "restarting " + node + (anyStartedAhead ? " an hour ahead" : " with the correct time"));
       long since = clock.getAsLong();
       cluster.kill(node);
-      cluster.moveClock(node, HOUR_MILLIS);
+      cluster.moveClock(node, anyStartedAhead ? HOUR_MILLIS : 0);
       cluster.start(node);
-      cluster.moveClock(node, 0);
+      cluster.moveClock(node, 0); // A node keeps its time when the wall clock goes back.
       record(FaultKind.MOVE_CLOCK.text(), node, since, clock.getAsLong(), false);
     }
   }
