@@ -69,7 +69,7 @@ final class FramedConnections implements AutoCloseable {
   /// @param validateAfter a connection that was idle for longer is checked before it is used
   /// @param idleMax a connection that was idle for longer is closed; less than [Frame#ARRIVAL_MAX]
   /// @param askAgainAfter how often a node that has declined an upgrade is asked again
-  /// @param reconnectAfter how long no connection to a node is opened after an attempt has failed
+  /// @param reconnectAfter the pause after a failed connection attempt
   record Timeouts(
       Duration validateAfter, Duration idleMax, Duration askAgainAfter, Duration reconnectAfter) {
     /// Messages always try to connect, because the cluster learns from them that a node is gone.
@@ -120,7 +120,9 @@ final class FramedConnections implements AutoCloseable {
     }
     if (reused == null && isUnreachable(to)) {
       throw new PeerException(
-          Kind.NOT_EXECUTED, to.node() + " could not be reached just now", null);
+          Kind.NOT_EXECUTED,
+          to.node() + " was not called; the last connection attempt failed",
+          null);
     }
     FramedConnection connection = reused == null ? create() : reused;
     if (connection == null) {
@@ -131,7 +133,7 @@ final class FramedConnections implements AutoCloseable {
     Alarm limit = Alarms.set(connection::close, timeout.toNanos());
     Response response = null;
     try {
-      if (reused != null || open(connection, to, timeout)) {
+      if (reused != null || open(connection, to, timeout, limit)) {
         response = exchange(connection, to, bytes, limit, reserve);
       }
       return response;
@@ -148,7 +150,7 @@ final class FramedConnections implements AutoCloseable {
     }
   }
 
-  private boolean open(FramedConnection connection, Target to, Duration timeout) {
+  private boolean open(FramedConnection connection, Target to, Duration timeout, Alarm limit) {
     try {
       HostPort host = HostPort.parse(to.address());
       connection.connect(
@@ -157,7 +159,10 @@ final class FramedConnections implements AutoCloseable {
       noteAnswer(to, upgraded);
       return upgraded;
     } catch (IOException | IllegalArgumentException e) {
-      noteUnreachable(to);
+      // An attempt that its caller has ended says nothing about the other node.
+      if (!limit.hasRung() && !Thread.currentThread().isInterrupted()) {
+        noteUnreachable(to);
+      }
       throw e instanceof ConnectException
           ? new PeerException(Kind.REFUSED, to.node() + " is not there", e)
           : new PeerException(Kind.NOT_EXECUTED, to.node() + " cannot be reached", e);
@@ -241,7 +246,7 @@ final class FramedConnections implements AutoCloseable {
     Alarm limit = Alarms.set(connection::close, UPGRADE_TIMEOUT.toNanos());
     boolean upgraded = false;
     try {
-      upgraded = open(connection, to, UPGRADE_TIMEOUT);
+      upgraded = open(connection, to, UPGRADE_TIMEOUT, limit);
     } catch (PeerException e) {
       log.atDebug().addKeyValue("node", to.node()).setCause(e).log("no answer to an upgrade");
     } finally {
