@@ -51,6 +51,7 @@ final class SimulationIT {
             "--seed 2 --faults move-clock,kill-node --load 5 --workflows 0 --jobs 0 --sagas 0");
 
     assertThat(run.status).as(run.output).isZero();
+    assertThat(Path.of("../../target/simulation/seed-2/log")).content().contains("an hour ahead");
   }
 
   @Test

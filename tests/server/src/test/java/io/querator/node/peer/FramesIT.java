@@ -10,6 +10,7 @@ import static org.awaitility.Awaitility.await;
 import io.querator.api.AccessObserver;
 import io.querator.api.Caller;
 import io.querator.api.Forwarded;
+import io.querator.api.RequestBody;
 import io.querator.client.BodyLimit;
 import io.querator.cluster.NodeId;
 import io.querator.cluster.link.PeerException;
@@ -28,9 +29,12 @@ import io.querator.node.peer.FramedConnection.Response;
 import io.querator.node.peer.FramedConnection.Upgrade;
 import io.querator.node.peer.FramedConnections.Target;
 import io.querator.node.peer.FramedConnections.Timeouts;
+import io.querator.node.peer.PeerClient.ClientHeaders;
+import io.querator.node.peer.PeerClient.ForwardedCall;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
+import java.net.ServerSocket;
 import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.time.InstantSource;
@@ -380,9 +384,31 @@ final class FramesIT {
   }
 
   @Test
-  void triesToConnectForEveryMessage() {
+  void connectsAgainAfterACallersOwnTimeout() throws IOException {
+    try (FramedConnections connections = connections(1, Timeouts.reconnectingAfter(NEVER))) {
+      Target to;
+      try (ServerSocket silent = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
+        to = new Target(SERVER, "127.0.0.1:" + silent.getLocalPort());
+        Frame hurried = frame(ECHO, Duration.ofMillis(200));
+        assertThat(failure(() -> connections.send(to, hurried, ResponseMemory.NONE)))
+            .isEqualTo(Kind.NOT_EXECUTED);
+      }
+
+      assertThat(failure(connections, to)).isEqualTo(Kind.REFUSED);
+    }
+  }
+
+  @Test
+  void pausesForForwardedCallsButNotForMessages() {
+    ForwardedCall call =
+        new ForwardedCall(ECHO, new RequestBody(HELLO, HELLO.length, null), "", ClientHeaders.NONE);
     server.close();
 
+    await()
+        .pollInterval(Duration.ofMillis(1))
+        .until(() ->
+            failure(() -> client.forward(SERVER, call, LONG, ResponseMemory.NONE))
+                == Kind.NOT_EXECUTED);
     for (int i = 0; i < 10; i++) {
       assertThat(failure(() -> client.call(SERVER, "echo", HELLO, LONG))).isEqualTo(Kind.REFUSED);
     }
