@@ -38,6 +38,7 @@ import io.querator.storage.state.KeyEntry;
 import io.querator.storage.state.KeyHash;
 import io.querator.storage.state.StoredKind;
 import io.querator.storage.state.StoredLease;
+import java.util.concurrent.locks.LockSupport;
 
 /// Who may import what, over all modules.
 @AnalyzeClasses(
@@ -403,4 +404,16 @@ final class ArchitectureTest {
           .should()
           .dependOnClassesThat(
               resideInAPackage(ACCESS).and(not(belongToAnyOf(Rights.class, AccessRefusal.class))));
+
+  /// `DrainThread` parks so that a request to stop can wake it.
+  @ArchTest
+  static final ArchRule PAUSES_DO_NOT_PARK =
+      noClasses()
+          .that(
+              resideInAnyPackage(STORAGE + "..", QUEUE, CLUSTER, SERVICE, API, CONNECTORS, NODE)
+                  .and(not(resideInAPackage(STORAGE + ".alarm")))
+                  .and(not(simpleName("DrainThread"))))
+          .should()
+          .dependOnClassesThat(equivalentTo(LockSupport.class))
+          .because("an unused permit ends a park at once; use Sleep or LimitedWait");
 }

@@ -11,11 +11,11 @@ import io.querator.service.NodeService;
 import io.querator.service.ServedQueue;
 import io.querator.service.job.Job;
 import io.querator.service.routing.Placed;
+import io.querator.storage.alarm.Sleep;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.concurrent.locks.LockSupport;
 import java.util.stream.Stream;
 
 /// Replaces the origins in a redrive's `ids` with the ids that the items have in the dead-letter
@@ -73,7 +73,7 @@ record DeadLetterIds(NodeService service, ServedQueue deadQueue, RequestContext 
       if (left.isZero()) {
         return;
       }
-      LockSupport.parkNanos(Math.min(pause, left.toNanos()));
+      Sleep.forNanos(Math.min(pause, left.toNanos()));
       current.putAll(letters(locate(deadQueue, missing(expected, current), TIMEOUT)));
     }
   }

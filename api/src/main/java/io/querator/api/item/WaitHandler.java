@@ -40,6 +40,7 @@ import io.querator.service.routing.PartitionSlot;
 import io.querator.storage.Micros;
 import io.querator.storage.StorageException;
 import io.querator.storage.alarm.LimitedWait;
+import io.querator.storage.alarm.Sleep;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.List;
@@ -49,7 +50,6 @@ import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.atomic.AtomicBoolean;
-import java.util.concurrent.locks.LockSupport;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
@@ -173,7 +173,7 @@ final class WaitHandler implements CallHandler<QueueWaitRequest, QueueItem> {
                   spent(context).toNanos() / 4,
                   ALIAS_PAUSE_MIN.toNanos(),
                   ALIAS_PAUSE_MAX.toNanos());
-          LockSupport.parkNanos(Math.min(pause, context.time().left(timeout).toNanos()));
+          Sleep.forNanos(Math.min(pause, context.time().left(timeout).toNanos()));
         }
       } catch (ReplyException e) {
         if (e.code() != ReplyCode.RETRY_REQUEST
@@ -183,7 +183,7 @@ final class WaitHandler implements CallHandler<QueueWaitRequest, QueueItem> {
             || context.time().left(timeout).isZero()) {
           throw e;
         }
-        LockSupport.parkNanos(RETRY_PAUSE.toNanos());
+        Sleep.forNanos(Math.min(RETRY_PAUSE.toNanos(), context.time().left(timeout).toNanos()));
       }
     }
   }

@@ -27,6 +27,7 @@ import io.querator.cluster.OwnershipView;
 import io.querator.cluster.link.ControlPlane;
 import io.querator.cluster.link.PeerException;
 import io.querator.cluster.link.PeerLink;
+import io.querator.storage.alarm.Sleep;
 import java.net.ConnectException;
 import java.time.Duration;
 import java.util.Collection;
@@ -39,7 +40,6 @@ import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.locks.LockSupport;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.stream.Collectors;
@@ -316,7 +316,7 @@ public final class RaftGroup implements AutoCloseable {
       } catch (CompletionException e) {
         // A new leader refuses sessions until its first entry is committed.
         log.atDebug().setCause(e).log("new Raft leader cannot open its session yet, retrying");
-        LockSupport.parkNanos(pause);
+        Sleep.forNanos(pause);
         pause = Math.min(2 * pause, SESSION_PAUSE_MAX_NANOS);
       }
     }

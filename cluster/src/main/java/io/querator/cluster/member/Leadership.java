@@ -14,6 +14,7 @@ import io.querator.cluster.RenewalCall.Answer;
 import io.querator.cluster.atomix.RaftGroup;
 import io.querator.cluster.link.ControlPlane;
 import io.querator.storage.PartitionKey;
+import io.querator.storage.alarm.Sleep;
 import java.util.Collection;
 import java.util.HashSet;
 import java.util.List;
@@ -29,7 +30,6 @@ import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.locks.Condition;
-import java.util.concurrent.locks.LockSupport;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
@@ -362,7 +362,7 @@ final class Leadership implements AutoCloseable {
             .log("evicting a node that refuses connections");
         submit(evict.get());
       } else {
-        LockSupport.parkNanos(REFUSALS_APART_NANOS);
+        Sleep.forNanos(REFUSALS_APART_NANOS);
       }
     } finally {
       probed.remove(member.id());

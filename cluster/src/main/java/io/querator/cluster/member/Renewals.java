@@ -9,6 +9,7 @@ import io.querator.cluster.RenewalCall;
 import io.querator.cluster.RenewalCall.Answer;
 import io.querator.cluster.link.ControlPlane;
 import io.querator.cluster.link.PeerException;
+import io.querator.storage.alarm.Sleep;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -17,7 +18,6 @@ import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.locks.Condition;
-import java.util.concurrent.locks.LockSupport;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
@@ -184,7 +184,7 @@ final class Renewals implements AutoCloseable {
     boolean wasLate = false;
     while (!closed) {
       if (!renewWithLeader()) {
-        LockSupport.parkNanos(PAUSE_NANOS);
+        Sleep.forNanos(PAUSE_NANOS);
       }
       boolean isLate = silence().compareTo(settings.lease().dividedBy(2)) > 0;
       if (isLate && !wasLate) {
@@ -239,7 +239,7 @@ final class Renewals implements AutoCloseable {
     while (!closed) {
       awaitNews();
       // Reports usually come in bursts.
-      LockSupport.parkNanos(GATHER_NANOS);
+      Sleep.forNanos(GATHER_NANOS);
       if (hasNews()) {
         // Each call gets its own thread, because the leader may delay a response until the table
         // changes, and later reports must not wait for that.

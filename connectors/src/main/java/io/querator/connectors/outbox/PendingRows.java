@@ -4,6 +4,7 @@ import static java.util.Objects.requireNonNull;
 
 import io.querator.api.Refusals;
 import io.querator.storage.StorageException;
+import io.querator.storage.alarm.Sleep;
 import io.querator.storage.outbox.OutboxTable;
 import java.time.Duration;
 import java.util.Collections;
@@ -18,7 +19,6 @@ import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicBoolean;
-import java.util.concurrent.locks.LockSupport;
 import java.util.function.Predicate;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -113,7 +113,7 @@ final class PendingRows implements AutoCloseable {
         break;
       }
       problem = "has rows for this queue that are held or late";
-      LockSupport.parkNanos(Math.min(pause, deadline - System.nanoTime()));
+      Sleep.forNanos(Math.min(pause, deadline - System.nanoTime()));
     }
     throw Refusals.outboxBehind("'" + source.name() + "' " + problem);
   }
@@ -159,7 +159,7 @@ final class PendingRows implements AutoCloseable {
           .addKeyValue("outbox", source.name())
           .addKeyValue("error", e.getMessage())
           .log("cannot read an outbox for a call with after_outbox");
-      LockSupport.parkNanos(RECONNECT_PAUSE.toNanos());
+      Sleep.forDuration(RECONNECT_PAUSE);
     }
   }
 

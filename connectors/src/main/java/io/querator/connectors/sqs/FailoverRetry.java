@@ -1,8 +1,8 @@
 package io.querator.connectors.sqs;
 
 import io.querator.api.ReplyException;
+import io.querator.storage.alarm.Sleep;
 import java.time.Duration;
-import java.util.concurrent.locks.LockSupport;
 import java.util.function.LongConsumer;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
@@ -13,8 +13,7 @@ import java.util.function.Supplier;
 /// @param clock as [System#nanoTime]
 /// @param pause blocks for a number of nanoseconds
 record FailoverRetry(LongSupplier clock, LongConsumer pause) {
-  static final FailoverRetry REAL_TIME =
-      new FailoverRetry(System::nanoTime, LockSupport::parkNanos);
+  static final FailoverRetry REAL_TIME = new FailoverRetry(System::nanoTime, Sleep::forNanos);
 
   private static final Duration PERIOD = Duration.ofSeconds(10);
   private static final Duration DELAY = Duration.ofMillis(100);
@@ -44,18 +43,11 @@ record FailoverRetry(LongSupplier clock, LongConsumer pause) {
           throw uncertain != null ? uncertain : e;
         }
         if (uncertain != null && !idempotent) {
-          waitUntil(clock.getAsLong() + Math.min(HOLD.toNanos(), leftNanos));
+          pause.accept(Math.min(HOLD.toNanos(), leftNanos));
           throw uncertain;
         }
       }
       pause.accept(DELAY.toNanos());
-    }
-  }
-
-  /// A single pause may end early.
-  private void waitUntil(long endNanos) {
-    while (endNanos - clock.getAsLong() > 0 && !Thread.currentThread().isInterrupted()) {
-      pause.accept(endNanos - clock.getAsLong());
     }
   }
 }

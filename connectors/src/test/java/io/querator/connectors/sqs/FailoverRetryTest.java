@@ -13,6 +13,7 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Deque;
 import java.util.List;
+import java.util.concurrent.locks.LockSupport;
 import java.util.function.Supplier;
 import org.junit.jupiter.api.Test;
 
@@ -87,5 +88,23 @@ class FailoverRetryTest {
       assertThatThrownBy(() -> retry.run(failing(List.of(error)), true, Duration.ZERO))
           .isSameAs(error);
     }
+  }
+
+  /// A lease request that is answered without waiting unparks its own thread.
+  @Test
+  void pausesEvenIfEachAttemptLeavesAPermit() {
+    Supplier<String> call = failing(List.of(FAILING, FAILING));
+    long start = System.nanoTime();
+
+    FailoverRetry.REAL_TIME.run(
+        () -> {
+          LockSupport.unpark(Thread.currentThread());
+          return call.get();
+        },
+        true,
+        Duration.ZERO);
+
+    assertThat(Duration.ofNanos(System.nanoTime() - start))
+        .isGreaterThanOrEqualTo(Duration.ofMillis(200));
   }
 }

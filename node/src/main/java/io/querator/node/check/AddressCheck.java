@@ -7,11 +7,11 @@ import io.querator.cluster.link.PeerLink;
 import io.querator.node.peer.message.Wire;
 import io.querator.service.stats.Finding;
 import io.querator.storage.Parallel;
+import io.querator.storage.alarm.Sleep;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.locks.LockSupport;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -83,7 +83,7 @@ final class AddressCheck {
       if (!failures.isEmpty() && ++failedRounds >= FAILURES_MIN) {
         report(failures, address);
       }
-      LockSupport.parkNanos((finding == null ? FIRST_PAUSE : PAUSE).toNanos());
+      Sleep.forDuration(finding == null ? FIRST_PAUSE : PAUSE);
     }
   }
 

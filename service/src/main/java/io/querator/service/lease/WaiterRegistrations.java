@@ -10,13 +10,13 @@ import io.querator.service.routing.PartitionSlot.Place;
 import io.querator.service.routing.Peers;
 import io.querator.service.routing.Peers.Answer;
 import io.querator.service.routing.Peers.Stay;
+import io.querator.storage.alarm.Sleep;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
 import java.util.concurrent.ThreadLocalRandom;
-import java.util.concurrent.locks.LockSupport;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -223,7 +223,7 @@ final class WaiterRegistrations {
       refused = true;
       while (!waiter.answer().isDone() && !room.leave(waiter, Reason.TIMEOUT)) {
         // A lease is being committed for this request. Wait for the result, which may be empty.
-        LockSupport.parkNanos(REFUSING_NANOS);
+        Sleep.forNanos(REFUSING_NANOS);
       }
     }
 

@@ -28,6 +28,7 @@ import io.querator.storage.PartitionKey;
 import io.querator.storage.PartitionStore;
 import io.querator.storage.StorageException;
 import io.querator.storage.TurnToken;
+import io.querator.storage.alarm.Sleep;
 import io.querator.storage.catalog.Location;
 import io.querator.storage.catalog.PartitionRecord;
 import io.querator.storage.catalog.Relocation;
@@ -370,17 +371,8 @@ public final class Relocations implements OwnerTask {
             .setCause(e)
             .log("the catalogue is unavailable while a partition is handed over");
       }
-      sleep(Backoff.STORAGE.after(tries));
-    }
-  }
-
-  /// Sleeps between two attempts of [#publish]. That method must not return while its outcome is
-  /// unknown, and there is no event that signals when the catalogue is available again.
-  private static void sleep(Duration time) {
-    try {
-      Thread.sleep(time);
-    } catch (InterruptedException e) {
-      Thread.currentThread().interrupt();
+      // The outcome must be known before returning, and no event signals the catalogue's recovery.
+      Sleep.forDuration(Backoff.STORAGE.after(tries));
     }
   }
 

@@ -6,6 +6,7 @@ import io.querator.queue.Outcome;
 import io.querator.service.routing.PartitionSlot.Place;
 import io.querator.storage.Micros;
 import io.querator.storage.Parallel;
+import io.querator.storage.alarm.Sleep;
 import java.time.Duration;
 import java.time.InstantSource;
 import java.util.ArrayList;
@@ -13,7 +14,6 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.locks.LockSupport;
 import java.util.function.BiFunction;
 import java.util.function.Function;
 import java.util.function.LongFunction;
@@ -120,6 +120,7 @@ public final class PartitionRouter {
   }
 
   /// Repeats an attempt until its result is final, the deadline passes, or five seconds are over.
+  /// An interrupt also ends the retries.
   ///
   /// The pause between attempts grows. While an owner is down, hundreds of requests wait here, and
   /// their connection attempts would otherwise take all of the node's processor time.
@@ -133,10 +134,10 @@ public final class PartitionRouter {
     while (true) {
       T result = attempt.apply(until);
       long leftMicros = shouldRetry.test(result) ? until - Micros.of(clock.instant()) : 0;
-      if (leftMicros <= 0) {
+      if (leftMicros <= 0 || Thread.currentThread().isInterrupted()) {
         return result;
       }
-      LockSupport.parkNanos(TimeUnit.MICROSECONDS.toNanos(Math.min(pauseMicros, leftMicros)));
+      Sleep.forNanos(TimeUnit.MICROSECONDS.toNanos(Math.min(pauseMicros, leftMicros)));
       pauseMicros = Math.min(pauseMicros * 3 / 2, Micros.of(PAUSE_MAX));
     }
   }

@@ -5,6 +5,7 @@ import io.querator.service.ServiceThread;
 import io.querator.service.Storage;
 import io.querator.service.Storages;
 import io.querator.storage.StorageException;
+import io.querator.storage.alarm.Sleep;
 import java.time.Duration;
 import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
@@ -13,7 +14,6 @@ import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
-import java.util.concurrent.locks.LockSupport;
 import java.util.function.Consumer;
 import java.util.stream.Collectors;
 import org.slf4j.Logger;
@@ -91,8 +91,7 @@ public final class StorageHeartbeats {
       } catch (StorageException e) {
         heartbeatFailed(storage, e);
       }
-      LockSupport.parkNanos(
-          INTERVAL.toNanos() - Math.floorMod(System.nanoTime(), INTERVAL.toNanos()));
+      Sleep.forNanos(INTERVAL.toNanos() - Math.floorMod(System.nanoTime(), INTERVAL.toNanos()));
     }
   }
 

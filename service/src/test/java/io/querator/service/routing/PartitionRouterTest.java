@@ -6,6 +6,7 @@ import io.querator.service.NoPeers;
 import io.querator.storage.Micros;
 import java.time.InstantSource;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.locks.LockSupport;
 import org.junit.jupiter.api.Test;
 
 class PartitionRouterTest {
@@ -31,5 +32,30 @@ class PartitionRouterTest {
 
     assertThat(Micros.of(clock.instant())).isGreaterThanOrEqualTo(deadline);
     assertThat(attempts).hasValueLessThan(15);
+  }
+
+  @Test
+  void backsOffEvenIfEachAttemptLeavesAPermit() {
+    new PartitionRouter(new NoPeers(), clock)
+        .retry(
+            Micros.of(clock.instant().plusMillis(300)),
+            _ -> {
+              LockSupport.unpark(Thread.currentThread());
+              return attempts.incrementAndGet();
+            },
+            _ -> true);
+
+    assertThat(attempts).hasValueLessThan(15);
+  }
+
+  @Test
+  void stopsRetryingWhenInterrupted() {
+    PartitionRouter router = new PartitionRouter(new NoPeers(), clock);
+    Thread.currentThread().interrupt();
+
+    int result = router.retry(Long.MAX_VALUE, _ -> attempts.incrementAndGet(), _ -> true);
+
+    assertThat(Thread.interrupted()).isTrue();
+    assertThat(result).isOne();
   }
 }

@@ -1,6 +1,7 @@
 package io.querator.storage.embedded;
 
 import io.querator.storage.StorageException;
+import io.querator.storage.alarm.Sleep;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -11,7 +12,6 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
-import java.util.concurrent.locks.LockSupport;
 import java.util.function.Consumer;
 
 /// Starts, adopts and stops the server of one [DataDirectory].
@@ -319,7 +319,7 @@ final class Postmaster {
 
   /// Sleeps between polls, because the other process cannot notify us.
   private static void pause() {
-    LockSupport.parkNanos(POLL_INTERVAL.toNanos());
+    Sleep.forDuration(POLL_INTERVAL);
     if (Thread.currentThread().isInterrupted()) {
       throw new StorageException.Unavailable("interrupted while waiting for the database", null);
     }

@@ -1,11 +1,11 @@
 package io.querator.storage.mongo;
 
 import com.mongodb.client.MongoCollection;
+import io.querator.storage.alarm.Sleep;
 import java.time.Duration;
 import java.util.concurrent.Executor;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Semaphore;
-import java.util.concurrent.locks.LockSupport;
 import java.util.function.Consumer;
 import java.util.function.LongSupplier;
 import java.util.function.UnaryOperator;
@@ -40,7 +40,7 @@ record StoreDependencies(
         Executors.newThreadPerTaskExecutor(Thread.ofVirtual().name("mongo-clean-up-", 0).factory()),
         new Semaphore(CLEANING_AT_ONCE, true),
         System::nanoTime,
-        pause -> LockSupport.parkNanos(pause.toNanos()),
+        Sleep::forDuration,
         UnaryOperator.identity(),
         TRIM_EVERY,
         PART_BYTES);

@@ -12,12 +12,12 @@ import io.querator.storage.CommitResult.Unavailable;
 import io.querator.storage.OpenResult;
 import io.querator.storage.OpenResult.Opened;
 import io.querator.storage.StorageException;
+import io.querator.storage.alarm.Sleep;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.OptionalLong;
-import java.util.concurrent.locks.LockSupport;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -181,7 +181,7 @@ final class Commit {
       } catch (StorageException.Unavailable e) {
         log.atDebug().setCause(e).log("cannot fence an unconfirmed commit; retrying");
         // A fence row that is known to be locked fails without any wait.
-        LockSupport.parkNanos(RETRY_PAUSE_NANOS);
+        Sleep.forNanos(RETRY_PAUSE_NANOS);
       }
     }
     return new Unavailable(true);

@@ -2,6 +2,7 @@ package io.querator.storage.sql;
 
 import io.querator.storage.Micros;
 import io.querator.storage.StorageException;
+import io.querator.storage.alarm.Sleep;
 import io.querator.storage.catalog.Catalogue;
 import io.querator.storage.catalog.PartitionRecord;
 import io.querator.storage.catalog.QueueDefinition;
@@ -16,7 +17,6 @@ import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.concurrent.locks.LockSupport;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -190,7 +190,7 @@ public final class SqlCatalogue implements Catalogue {
           throw e;
         }
       }
-      LockSupport.parkNanos(LOCK_PAUSE.toNanos());
+      Sleep.forDuration(LOCK_PAUSE);
     }
   }
 
