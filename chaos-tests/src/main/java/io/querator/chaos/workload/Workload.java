@@ -303,17 +303,18 @@ public final class Workload implements AutoCloseable {
     inventory.atRest(queues, DRAIN).forEach(run.history()::add);
   }
 
-  /// Leases and completes until the queue counts no item, or it takes too long: what is completed
-  /// and comes back again and again is for the checker to find.
   private void drain(Calls calls, Entry.Queue queue) {
-    long end = System.nanoTime() + DRAIN.toNanos();
-    while (System.nanoTime() < end && !inventory.isEmpty(queue)) {
-      QueueLeaseResponse answer =
-          calls.lease(queue, DRAIN_BATCH / queue.partitions(), DRAIN_TIMEOUT);
-      if (answer != null) {
-        calls.complete(queue, answer.getPartition(), answer.getItemsList());
-      }
+    new Drain(run.clock(), DRAIN).run(() -> inventory.isEmpty(queue), () -> consume(calls, queue));
+  }
+
+  /// Leases and completes one batch, and returns its payloads.
+  private static List<String> consume(Calls calls, Entry.Queue queue) {
+    QueueLeaseResponse answer = calls.lease(queue, DRAIN_BATCH / queue.partitions(), DRAIN_TIMEOUT);
+    if (answer == null) {
+      return List.of();
     }
+    calls.complete(queue, answer.getPartition(), answer.getItemsList());
+    return answer.getItemsList().stream().map(item -> item.getBytes().toStringUtf8()).toList();
   }
 
   @Override

@@ -1,0 +1,39 @@
+package io.querator.chaos.workload;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.time.Duration;
+import java.util.List;
+import java.util.function.IntFunction;
+import org.junit.jupiter.api.Test;
+
+final class DrainTest {
+  private int seconds;
+
+  /// Each batch takes a second, and the queue is empty after 500 batches.
+  private void drain(IntFunction<List<String>> batches) {
+    new Drain(() -> Duration.ofSeconds(seconds).toNanos(), Duration.ofMinutes(1))
+        .run(() -> seconds == 500, () -> batches.apply(++seconds));
+  }
+
+  @Test
+  void continuesWhileNewItemsArrive() {
+    drain(batch -> List.of("item " + batch));
+
+    assertThat(seconds).isEqualTo(500);
+  }
+
+  @Test
+  void givesUpOnItemsThatCannotBeLeased() {
+    drain(_ -> List.of());
+
+    assertThat(seconds).isEqualTo(60);
+  }
+
+  @Test
+  void givesUpOnAnItemThatKeepsComingBack() {
+    drain(_ -> List.of("the same item"));
+
+    assertThat(seconds).isEqualTo(61);
+  }
+}
