@@ -52,6 +52,7 @@ public final class Subscriptions {
   /// Once a turn has copied this much, the other subscriptions wait for the next turn.
   private static final long TURN_BYTES = 4 << 20;
 
+  private static final int SEARCH_ROWS = 256;
   private static final long CHECK_BYTES = 1 << 20;
   private static final long RETRY_MICROS = 1_000_000;
   private static final long WARNING_MICROS = 60_000_000;
@@ -306,18 +307,25 @@ public final class Subscriptions {
   }
 
   /// Returns the position number that separates the rows that ended before `since` from the others.
+  ///
+  /// The search reads pages, beginning with the first. Numbers jump with each new owner, so halving
+  /// the range alone would take about 40 reads even for a few rows.
   private static long firstEndedFrom(long since, TurnContext turn) {
     long high = turn.memory().chains.lastKept + 1;
     long low = turn.memory().chains.keptFrom;
-    while (low < high) {
-      long middle = (low + high) >>> 1;
-      List<ItemHead> first =
-          turn.rows()
-              .heads(new PositionRange(Position.notReady(middle), Position.notReady(high - 1)), 1);
-      if (first.isEmpty() || first.getFirst().placedAt() >= since) {
-        high = middle;
+    for (long from = low; low < high; from = (low + high) >>> 1) {
+      PositionRange range = new PositionRange(Position.notReady(from), Position.notReady(high - 1));
+      List<ItemHead> earlier =
+          turn.rows().heads(range, SEARCH_ROWS).stream()
+              .takeWhile(row -> row.placedAt() < since)
+              .toList();
+      if (earlier.isEmpty()) {
+        high = from;
       } else {
-        low = Position.number(first.getFirst().position()) + 1;
+        low = Position.number(earlier.getLast().position()) + 1;
+        if (earlier.size() < SEARCH_ROWS) {
+          break;
+        }
       }
     }
     return low;

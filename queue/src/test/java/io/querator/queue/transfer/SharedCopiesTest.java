@@ -133,6 +133,33 @@ final class SharedCopiesTest {
     topic.assertAllHaveEveryEvent();
   }
 
+  @ParameterizedTest
+  @ValueSource(ints = {0, 1, 255, 256, 257, 300, 599, 600})
+  void aReplayBeginsAtItsStartAmongTheEventsOfSeveralOwners(int first) {
+    Topic topic = new Topic(1);
+    Instant start = topic.publishUnderTwoOwners(600);
+
+    topic.replay(start.plusSeconds(first));
+    // The simulation's transfers are small, so these copies need more time.
+    topic.settle();
+    topic.settle();
+
+    assertThat(topic.received("a"))
+        .containsExactlyInAnyOrderElementsOf(topic.published.subList(first, 600));
+  }
+
+  @Test
+  void findsTheStartOfAReplayInAFewEventsWithAFewReads() {
+    Topic topic = new Topic(1);
+    Instant start = topic.publishUnderTwoOwners(10);
+    topic.cluster.reads.clear();
+
+    topic.replay(start.plusSeconds(3));
+
+    assertThat(topic.received("a")).hasSize(7);
+    assertThat(topic.cluster.reads).filteredOn("heads"::equals).hasSizeBetween(1, 3);
+  }
+
   private static final class Topic {
     private final List<String> published = new ArrayList<>();
     private final long seed;
@@ -238,7 +265,34 @@ final class SharedCopiesTest {
                   new Subscription(
                       one.id(), one.name(), one.to(), one.anchor(), List.of(), null, until, false))
               .toList();
-      partition.settings = partition.settings.withKeeping(rule.with(changed));
+      subscribe(changed);
+    }
+
+    /// Removes the subscriptions, and publishes one event per second.
+    ///
+    /// @return the time of the first event
+    Instant publishUnderTwoOwners(int events) {
+      subscribe(List.of());
+      Instant start = cluster.clock.instant();
+      for (int i = 0; i < events; i++) {
+        if (i == events / 2) {
+          cluster.replaceOwner(partition);
+        }
+        publish();
+        cluster.stepAll(List.of(partition));
+        cluster.clock.advance(Duration.ofSeconds(1));
+      }
+      return start;
+    }
+
+    void replay(Instant since) {
+      long anchor = cluster.anchor("a").bits();
+      subscribe(List.of(new Subscription(9, "replay", "a", anchor, List.of(), since, null, false)));
+    }
+
+    private void subscribe(List<Subscription> subscriptions) {
+      KeepRule rule = partition.settings.keeping();
+      partition.settings = partition.settings.withKeeping(rule.with(subscriptions));
       partition.owner().call(new ControlCommand.Configure(partition.settings));
       settle();
     }
