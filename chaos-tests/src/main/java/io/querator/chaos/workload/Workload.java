@@ -39,7 +39,7 @@ public final class Workload implements AutoCloseable {
   private static final int PRODUCE_PAUSE_MILLIS = 150;
   private static final int BURST_PAUSE_MILLIS = 3_000;
   private static final int DRAIN_BATCH = 1_000;
-  private static final Duration DRAIN_TIMEOUT = Duration.ofMillis(500);
+  private static final Duration POLL_TIMEOUT = Duration.ofMillis(500);
   private static final String EXPIRE_TIMEOUT = "24h";
 
   /// How long the last leases and calls may take to be over; many times what is needed.
@@ -309,7 +309,7 @@ public final class Workload implements AutoCloseable {
 
   /// Leases and completes one batch, and returns its payloads.
   private static List<String> consume(Calls calls, Entry.Queue queue) {
-    QueueLeaseResponse answer = calls.lease(queue, DRAIN_BATCH / queue.partitions(), DRAIN_TIMEOUT);
+    QueueLeaseResponse answer = calls.lease(queue, DRAIN_BATCH / queue.partitions(), POLL_TIMEOUT);
     if (answer == null) {
       return List.of();
     }

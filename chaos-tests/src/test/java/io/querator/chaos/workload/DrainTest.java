@@ -10,30 +10,37 @@ import org.junit.jupiter.api.Test;
 final class DrainTest {
   private int seconds;
 
-  /// Each batch takes a second, and the queue is empty after 500 batches.
-  private void drain(IntFunction<List<String>> batches) {
+  /// Each batch takes a second, and the queue is empty after `count` batches.
+  private void drain(int count, IntFunction<List<String>> batches) {
     new Drain(() -> Duration.ofSeconds(seconds).toNanos(), Duration.ofMinutes(1))
-        .run(() -> seconds == 500, () -> batches.apply(++seconds));
+        .run(() -> seconds == count, () -> batches.apply(++seconds));
   }
 
   @Test
   void continuesWhileNewItemsArrive() {
-    drain(batch -> List.of("item " + batch));
+    drain(500, batch -> List.of("item " + batch));
 
     assertThat(seconds).isEqualTo(500);
   }
 
   @Test
   void givesUpOnItemsThatCannotBeLeased() {
-    drain(_ -> List.of());
+    drain(500, _ -> List.of());
 
     assertThat(seconds).isEqualTo(60);
   }
 
   @Test
   void givesUpOnAnItemThatKeepsComingBack() {
-    drain(_ -> List.of("the same item"));
+    drain(500, _ -> List.of("the same item"));
 
     assertThat(seconds).isEqualTo(61);
+  }
+
+  @Test
+  void givesUpAfterTenMinutesDespiteNewItems() {
+    drain(5_000, batch -> List.of("item " + batch));
+
+    assertThat(seconds).isEqualTo(600);
   }
 }
