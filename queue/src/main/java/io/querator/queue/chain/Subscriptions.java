@@ -308,8 +308,8 @@ public final class Subscriptions {
 
   /// Returns the position number that separates the rows that ended before `since` from the others.
   ///
-  /// The search reads pages, beginning with the first. Numbers jump with each new owner, so halving
-  /// the range alone would take about 40 reads even for a few rows.
+  /// It reads the first page, and continues with a binary search by pages. Position numbers jump
+  /// with each new owner, so a plain binary search would take about 40 reads even for a few rows.
   private static long firstEndedFrom(long since, TurnContext turn) {
     long high = turn.memory().chains.lastKept + 1;
     long low = turn.memory().chains.keptFrom;
