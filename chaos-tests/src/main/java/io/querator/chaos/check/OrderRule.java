@@ -6,7 +6,9 @@ import java.math.BigInteger;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
+import java.util.NavigableSet;
 import java.util.PriorityQueue;
+import java.util.TreeSet;
 
 /// [Rule#ORDER_IS_KEPT].
 final class OrderRule {
@@ -48,6 +50,8 @@ final class OrderRule {
     byStart.sort(Comparator.comparingLong(one -> one.span().start()));
     PriorityQueue<Places> running =
         new PriorityQueue<>(Comparator.comparingLong(one -> one.span().end()));
+    NavigableSet<Long> ends =
+        new TreeSet<>(leases.stream().map(lease -> lease.span().end()).toList());
     Places highest = null;
     for (Places call : byStart) {
       while (!running.isEmpty() && running.element().span().before(call.span())) {
@@ -61,10 +65,23 @@ final class OrderRule {
                 "leases of " + partition + ": a place before one of an answer that had ended",
                 List.of(highest.lease(), call.lease())));
       }
-      if (!evidence.mayHideLeases(call.lease())) {
+      if (!evidence.mayHideLeases(call.lease()) && !endsAnOutage(call.lease(), ends, evidence)) {
         running.add(call);
       }
     }
+  }
+
+  /// Whether a fault and an unanswered call have occurred since the partition's previous lease.
+  /// Such a call can wait until the partition recovers, take items then, and give them back
+  /// afterwards.
+  ///
+  /// @param ends when the calls ended that got items from this partition
+  private static boolean endsAnOutage(
+      Entry.Lease lease, NavigableSet<Long> ends, Evidence evidence) {
+    Long previous = ends.lower(lease.span().start());
+    long from = previous == null ? 0 : previous;
+    long to = lease.span().end();
+    return evidence.disturbed(from, to) && evidence.unknownLeases(lease.queue(), from, to) > 0;
   }
 
   /// An id is a KSUID whose last eight bytes are the place in the partition.

@@ -165,4 +165,18 @@ class PlaceRuleTest extends WrittenHistory {
 
     assertThat(broken()).containsExactly(Rule.ORDER_IS_KEPT);
   }
+
+  @Test
+  void passesALeaseOutOfOrderOnlyIfItIsTheFirstAfterAnOutageWithAnUnansweredCall() {
+    produce(0, 1, Result.OK, "a", "b", "c").rest("one", List.of("a", "b", "c"));
+    lease(20_000, 20_001, item("c", 3, 1)).lease(20_002, 20_003, item("b", 2, 1));
+    history.add(new Entry.Fault(span(2, 1_000), "kill-node", "n1", false));
+    assertThat(broken()).containsExactly(Rule.ORDER_IS_KEPT);
+
+    hangUp(4, 5);
+    assertThat(broken()).isEmpty();
+
+    lease(19_900, 19_901, item("a", 1, 1));
+    assertThat(broken()).containsExactly(Rule.ORDER_IS_KEPT);
+  }
 }
