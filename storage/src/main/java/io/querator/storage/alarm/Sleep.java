@@ -14,7 +14,7 @@ public final class Sleep {
   /// Returns at once if `time` is not positive.
   public static void forDuration(Duration time) {
     try {
-      Thread.sleep(time);
+      Thread.sleep(time); // Callers have no event that tells them when to try again.
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
     }
