@@ -12,12 +12,13 @@ import io.querator.storage.Parallel;
 import io.querator.storage.PartitionStore;
 import java.time.InstantSource;
 import java.util.Collection;
+import java.util.Collections;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.concurrent.ConcurrentHashMap;
+import java.util.WeakHashMap;
 import java.util.concurrent.Semaphore;
 import java.util.function.Function;
 import java.util.function.Predicate;
@@ -39,7 +40,10 @@ public final class JobLocator {
   private final Peers peers;
   private final MemoryPool pool;
   private final InstantSource clock;
-  private final Map<PartitionStore, Semaphore> scans = new ConcurrentHashMap<>();
+
+  /// A partition has a new store object each time it is opened, so the keys must be weak.
+  private final Map<PartitionStore, Semaphore> scans =
+      Collections.synchronizedMap(new WeakHashMap<>());
 
   public JobLocator(Peers peers, MemoryPool pool, InstantSource clock) {
     router = new PartitionRouter(peers, clock);

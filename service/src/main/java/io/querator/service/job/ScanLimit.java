@@ -7,7 +7,7 @@ import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 
-/// Limits how long a lookup may take, and how many pages of one database are scanned at a time.
+/// Limits how long a lookup may take, and how many pages of one partition are scanned at a time.
 /// Scans take turns page by page, so a long scan does not block a short one.
 ///
 /// @param deadline microseconds since 1970
