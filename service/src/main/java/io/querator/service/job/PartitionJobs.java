@@ -12,6 +12,7 @@ import io.querator.queue.damage.Damage;
 import io.querator.service.browse.ItemReader;
 import io.querator.service.browse.ListedItem;
 import io.querator.service.routing.Placed;
+import io.querator.storage.LookupLimit;
 import io.querator.storage.StorageException;
 import io.querator.storage.item.Position;
 import io.querator.storage.item.StoredItem;
@@ -143,7 +144,8 @@ public final class PartitionJobs {
   }
 
   private <R> Outcome<R> run(Function<JobSearch, R> lookup) {
-    return LookupException.caught(() -> lookup.apply(searches.get())).outcome();
+    return LookupException.caught(() -> LookupLimit.asLookup(() -> lookup.apply(searches.get())))
+        .outcome();
   }
 
   /// Reads the job's row, and searches again if the job has moved in between.

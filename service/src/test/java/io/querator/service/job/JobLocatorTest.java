@@ -20,6 +20,7 @@ import io.querator.service.ServedQueue;
 import io.querator.service.Storage;
 import io.querator.service.TestService;
 import io.querator.service.routing.PartitionSlot;
+import io.querator.storage.LookupLimit;
 import io.querator.storage.Micros;
 import io.querator.storage.OpenResult.Opened;
 import io.querator.storage.PartitionStore;
@@ -32,9 +33,11 @@ import io.querator.storage.item.OriginPage;
 import io.querator.storage.item.StoredItem;
 import io.querator.storage.memory.MemoryCatalogue;
 import io.querator.storage.memory.MemoryPartitionStore;
+import java.lang.ref.WeakReference;
 import java.lang.reflect.Proxy;
 import java.time.Duration;
 import java.time.InstantSource;
+import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
@@ -161,6 +164,37 @@ class JobLocatorTest {
 
       assertThat(locate(queue, ids)).isEmpty();
     }
+  }
+
+  @Test
+  void readsWithinTheLimitForLookups() {
+    ServedQueue queue = create(KEEPING);
+    List<ItemId> ids = produce(queue, 1, "");
+    List<Boolean> limited = new ArrayList<>();
+    afterRead = () -> limited.add(LookupLimit.isLookup());
+
+    costOf(() -> assertThat(locate(queue, ids)).hasSize(1));
+
+    assertThat(limited).containsOnly(true);
+  }
+
+  @Test
+  void retainsNothingOfADeletedQueue() {
+    WeakReference<PartitionStore> searched = searchAndDelete(create(PLAIN));
+
+    await()
+        .atMost(Duration.ofMinutes(1))
+        .until(() -> {
+          System.gc();
+          return searched.refersTo(null);
+        });
+  }
+
+  private WeakReference<PartitionStore> searchAndDelete(ServedQueue queue) {
+    assertThat(locate(queue, produce(queue, 1, ""))).hasSize(1);
+    PartitionStore view = requireNonNull(slot(queue).partition(service.soon())).store();
+    service.node.definitions().delete(queue.name(), false, service.soon());
+    return new WeakReference<>(view);
   }
 
   @Test

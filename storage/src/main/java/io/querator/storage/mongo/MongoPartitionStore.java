@@ -14,6 +14,7 @@ import io.querator.storage.CommitResult;
 import io.querator.storage.Counting;
 import io.querator.storage.Epoch;
 import io.querator.storage.Limits;
+import io.querator.storage.LookupLimit;
 import io.querator.storage.Markers;
 import io.querator.storage.Micros;
 import io.querator.storage.OpenResult;
@@ -89,6 +90,7 @@ public final class MongoPartitionStore implements PartitionStore {
   private final TakeOver takeOver;
   private final Map<PartitionKey, String> commitErrors = new ConcurrentHashMap<>();
   private final Partitions partitions;
+  private final LookupLimit lookups;
 
   /// Each partition has its own collection, and so needs its own requests.
   private final Semaphore requests = new Semaphore(REQUESTS_AT_ONCE);
@@ -114,6 +116,7 @@ public final class MongoPartitionStore implements PartitionStore {
     this.collections = unguarded.guardedBy(history);
     this.takeOver = new TakeOver(collections, dependencies, holdings, restores);
     this.partitions = new Partitions(collections, takeOver);
+    this.lookups = new LookupLimit(settings.connections() / 2);
   }
 
   /// Connects and checks the server.
@@ -475,8 +478,9 @@ public final class MongoPartitionStore implements PartitionStore {
   }
 
   private <T> T read(Opened opened, String what, Function<View, T> reader) {
-    return MongoErrors.translated(
-        what + " of partition " + opened.key(), () -> withView(opened, reader));
+    String action = what + " of partition " + opened.key();
+    return lookups.read(
+        action, () -> MongoErrors.translated(action, () -> withView(opened, reader)));
   }
 
   private <T> T withView(Opened opened, Function<View, T> reader) {

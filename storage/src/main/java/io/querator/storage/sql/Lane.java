@@ -1,6 +1,7 @@
 package io.querator.storage.sql;
 
 import io.querator.storage.CommitResult;
+import io.querator.storage.LookupLimit;
 import io.querator.storage.StorageException;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
@@ -11,6 +12,10 @@ import java.util.function.Supplier;
 /// that neither can shut out the other partitions. Thread-safe.
 final class Lane implements AutoCloseable {
   private static final int READS = 1;
+
+  /// At most this many lookups of jobs are ahead of another read.
+  private static final int LOOKUPS = 4;
+
   private static final long READ_WAIT_SECONDS = 10;
   private static final long LARGE_COMMIT_BYTES = 4 << 20;
 
@@ -19,6 +24,7 @@ final class Lane implements AutoCloseable {
 
   private final ConnectionPool pool;
   private final Semaphore reads = new Semaphore(READS, true);
+  private final LookupLimit lookups = new LookupLimit(LOOKUPS);
   private final Semaphore largeCommits = new Semaphore(1, true);
 
   Lane(ConnectionPool pool) {
@@ -50,6 +56,10 @@ final class Lane implements AutoCloseable {
   }
 
   <T> T read(String what, ConnectionPool.Work<T> work) {
+    return lookups.read(what, () -> readInOrder(what, work));
+  }
+
+  private <T> T readInOrder(String what, ConnectionPool.Work<T> work) {
     try {
       if (!reads.tryAcquire(READ_WAIT_SECONDS, TimeUnit.SECONDS)) {
         throw new StorageException.Unavailable(
