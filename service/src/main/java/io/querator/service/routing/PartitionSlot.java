@@ -63,6 +63,9 @@ public final class PartitionSlot {
   private boolean wasElsewhere;
   private CompletableFuture<Boolean> settled = new CompletableFuture<>();
 
+  /// Completes when the loop that was paused last has ended.
+  private CompletableFuture<?> paused = CompletableFuture.completedFuture(true);
+
   /// Completes the first time that another node is known to own the partition.
   private final CompletableFuture<Boolean> ownedElsewhere = new CompletableFuture<>();
 
@@ -594,9 +597,11 @@ public final class PartitionSlot {
     requireNonNull(reason, "reason");
     State before = state;
     become(new State.Down(reason, 0));
-    return before instanceof State.Open(var partition)
-        ? partition.close(reason)
-        : CompletableFuture.completedFuture(true);
+    if (before instanceof State.Open(var partition)) {
+      return partition.close(reason);
+    }
+    // A table must not be dropped while a paused loop is still making its last commit.
+    return reason == Reason.DELETED ? paused : CompletableFuture.completedFuture(true);
   }
 
   /// Closes the partition on this node, but lets later calls wait for the slot's next state.
@@ -614,9 +619,11 @@ public final class PartitionSlot {
   private CompletableFuture<?> pause(Function<Partition, CompletableFuture<?>> close) {
     State before = state;
     reopening();
-    return before instanceof State.Open(var partition)
-        ? close.apply(partition)
-        : CompletableFuture.completedFuture(true);
+    if (before instanceof State.Open(var partition)) {
+      paused = close.apply(partition);
+      return paused;
+    }
+    return CompletableFuture.completedFuture(true);
   }
 
   private void become(State next) {
