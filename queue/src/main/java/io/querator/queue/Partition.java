@@ -241,9 +241,13 @@ public final class Partition {
     if (status == Status.CLOSED) {
       return "The owner has closed it, and has not opened it again.";
     }
-    return turnMicros() < Micros.of(RecentErrors.TURN_MAX)
-        ? null
-        : "A commit or a read hangs in the database.";
+    if (turnMicros() >= Micros.of(RecentErrors.TURN_MAX)) {
+      return "A commit or a read hangs in the database.";
+    }
+    // For a partition with work to do, an outage ends with a commit, and not with the reload.
+    return turnBegan != NO_TURN && errors.hasFailedSinceCommit()
+        ? "The last error was: " + errors.last()
+        : null;
   }
 
   /// Returns how long the current turn has taken so far, or 0 between turns.

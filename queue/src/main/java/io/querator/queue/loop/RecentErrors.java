@@ -27,6 +27,8 @@ public final class RecentErrors {
   /// Until when the last failed turn counts, or null if a commit has succeeded since.
   private volatile @Nullable Instant until;
 
+  private volatile boolean hasFailedSinceCommit;
+
   RecentErrors(InstantSource clock) {
     this.clock = clock;
   }
@@ -42,6 +44,11 @@ public final class RecentErrors {
     return end != null && clock.instant().isBefore(end);
   }
 
+  /// Whether no commit has succeeded since the last error, however old that is.
+  public boolean hasFailedSinceCommit() {
+    return hasFailedSinceCommit;
+  }
+
   /// Records an exception that a turn has thrown.
   public void turnFailed(Throwable cause) {
     turnFailed(describe(cause));
@@ -49,17 +56,20 @@ public final class RecentErrors {
 
   void turnFailed(String error) {
     last = error;
+    hasFailedSinceCommit = true;
     until = clock.instant().plus(until == null ? AFTER_ONE : AFTER_SEVERAL);
   }
 
   void storageFailed(StorageException cause) {
     last = describe(cause);
+    hasFailedSinceCommit = true;
   }
 
   void committed(long commitNanos) {
     if (commitNanos >= TURN_MAX.toNanos()) {
       turnFailed("a commit took longer than " + TURN_MAX.toSeconds() + " seconds");
-    } else if (until != null) {
+    } else if (hasFailedSinceCommit) {
+      hasFailedSinceCommit = false;
       until = null;
     }
   }
