@@ -124,14 +124,23 @@ public final class ClusterMember implements AutoCloseable {
     }
   }
 
+  /// Whether the table currently lists this process.
+  public boolean isAdmitted() {
+    return isListedIn(view());
+  }
+
+  private boolean isListedIn(OwnershipView view) {
+    return view.members().stream()
+        .anyMatch(one -> one.incarnation().equals(settings.incarnation()));
+  }
+
   /// Completes when the table lists this process, which is how other nodes learn about it. That
   /// happens only after [#join].
   public CompletableFuture<?> whenAdmitted() {
     CompletableFuture<Boolean> admitted = new CompletableFuture<>();
     Consumer<OwnershipView> look =
         view -> {
-          if (view.members().stream()
-              .anyMatch(one -> one.incarnation().equals(settings.incarnation()))) {
+          if (isListedIn(view)) {
             admitted.complete(true);
           }
         };

@@ -86,7 +86,7 @@ public final class QueueServer {
     }
     on(QueueSubject.LOCATE_JOBS, (_, message) -> locate(message));
     on(QueueSubject.IS_EMPTY, (_, message) -> isEmpty(message));
-    on(QueueSubject.FINDINGS, (_, _) -> FindingCodec.message(service.findings().current()));
+    on(QueueSubject.FINDINGS, (_, _) -> findings());
     on(QueueSubject.STATS, (_, message) -> stats(message));
     on(QueueSubject.HOLDERS, this::holders);
     on(QueueSubject.FIND_PARTS, this::findParts);
@@ -122,6 +122,16 @@ public final class QueueServer {
     }
     long deadline = in(time.compareTo(COMMAND_TIMEOUT) < 0 ? time : COMMAND_TIMEOUT);
     return answering.answer(new Asker(from, deadline, memory), message);
+  }
+
+  /// The asking node takes an answer as proof that this node serves its partitions. After a
+  /// restart, the table still assigns them to the previous process until a leader changes that.
+  private Wire.FindingsAnswer findings() {
+    var findings = service.findings().current();
+    if (!service.member().isAdmitted() && findings.stream().noneMatch(one -> one.critical())) {
+      throw new PeerException(Kind.NOT_EXECUTED, "the node has not joined the cluster yet", null);
+    }
+    return FindingCodec.message(findings);
   }
 
   private Wire.Done announced(Wire.Announcement message) {
