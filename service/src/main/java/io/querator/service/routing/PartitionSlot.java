@@ -592,7 +592,7 @@ public final class PartitionSlot {
 
   /// Closes the partition on this node, and rejects all later calls with `reason`.
   ///
-  /// @return completes when the partition loop has ended
+  /// @return completes when the partition loop has ended. Only a deletion waits for a paused loop
   public CompletableFuture<?> close(Reason reason) {
     requireNonNull(reason, "reason");
     State before = state;
