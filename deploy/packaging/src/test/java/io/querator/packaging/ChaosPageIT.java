@@ -8,7 +8,8 @@ import org.junit.jupiter.api.io.CleanupMode;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.api.parallel.Isolated;
 
-/// Runs the printed chaos tests in a fresh clone, except the one of [OverloadPageIT].
+/// Runs the first chaos tests of the page in a fresh clone. The later sections have their own
+/// classes.
 @Tag("measurement")
 @Isolated
 final class ChaosPageIT {
