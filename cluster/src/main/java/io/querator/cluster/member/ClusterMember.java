@@ -124,7 +124,7 @@ public final class ClusterMember implements AutoCloseable {
     }
   }
 
-  /// Whether the table currently lists this process.
+  /// Whether the ownership table currently lists this process.
   public boolean isAdmitted() {
     return isListedIn(view());
   }

@@ -8,8 +8,7 @@ import org.junit.jupiter.api.io.CleanupMode;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.api.parallel.Isolated;
 
-/// Runs the first chaos tests of the page in a fresh clone. The later sections have their own
-/// classes.
+/// Runs the printed chaos tests that no other class claims, in a fresh clone.
 @Tag("measurement")
 @Isolated
 final class ChaosPageIT {

@@ -124,14 +124,14 @@ public final class QueueServer {
     return answering.answer(new Asker(from, deadline, memory), message);
   }
 
-  /// The asking node takes an answer as proof that this node serves its partitions. After a
-  /// restart, the table still assigns them to the previous process until a leader changes that.
+  /// Refuses until this process has joined, because the asking node takes an answer as proof that
+  /// its partitions are served. After a restart, they belong to the previous process until a leader
+  /// reassigns them.
   private Wire.FindingsAnswer findings() {
-    var findings = service.findings().current();
-    if (!service.member().isAdmitted() && findings.stream().noneMatch(one -> one.critical())) {
-      throw new PeerException(Kind.NOT_EXECUTED, "the node has not joined the cluster yet", null);
+    if (!service.member().isAdmitted()) {
+      throw new PeerException(Kind.NOT_EXECUTED, "the node has not joined the cluster", null);
     }
-    return FindingCodec.message(findings);
+    return FindingCodec.message(service.findings().current());
   }
 
   private Wire.Done announced(Wire.Announcement message) {

@@ -44,7 +44,7 @@ public final class RecentErrors {
     return end != null && clock.instant().isBefore(end);
   }
 
-  /// Whether no commit has succeeded since the last error, however old that is.
+  /// Whether an error has occurred since the last successful commit, however long ago.
   public boolean hasFailedSinceCommit() {
     return hasFailedSinceCommit;
   }

@@ -592,7 +592,8 @@ public final class PartitionSlot {
 
   /// Closes the partition on this node, and rejects all later calls with `reason`.
   ///
-  /// @return completes when the partition loop has ended. Only a deletion waits for a paused loop
+  /// @return completes when the running loop has ended. For a paused loop, it waits only if
+  ///   `reason` is `DELETED`
   public CompletableFuture<?> close(Reason reason) {
     requireNonNull(reason, "reason");
     State before = state;

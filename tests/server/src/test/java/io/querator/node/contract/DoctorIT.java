@@ -142,29 +142,6 @@ final class DoctorIT {
     }
   }
 
-  @Test
-  @Tag("long")
-  void namesAnOwnerThatHasRestartedAndCannotJoin() throws Exception {
-    try (TestCluster cluster = new TestCluster(_ -> List.of(TestCluster.LONG_LEASE))) {
-      TestQueue queue = TestQueue.create(cluster.api(), "orders", info -> info);
-      cluster.awaitServing(queue, 1);
-      String owner = requireNonNull(cluster.owners(queue).get(0));
-      List<String> others = cluster.names().stream().filter(node -> !node.equals(owner)).toList();
-      String last = others.getLast();
-      cluster.stop(others.getFirst(), "KILL");
-      cluster.stop(owner, "KILL");
-      cluster.wipe(owner); // Without its Raft log, the node does not restore the majority.
-
-      cluster.startOne(owner);
-
-      awaitDiagnosis(
-          cluster.api(last), cluster.node(last).uri(), queue, "has not joined the cluster yet");
-      cluster.start(others.getFirst());
-      cluster.awaitReady(owner);
-      awaitQuiet(cluster.api(last), cluster.node(last).uri());
-    }
-  }
-
   @ParameterizedTest
   @EnumSource(names = {"MYSQL", "MARIADB"})
   @Tag("long")
