@@ -18,7 +18,7 @@ import java.util.function.Function;
 /// A history by what the rules ask for. Not changed once it is made.
 final class Evidence {
   /// How long a request may still take effect after a fault has ended, or after its client has
-  /// stopped waiting for it. [OrderRule] allows more time for `queue.next`.
+  /// stopped waiting for it.
   private static final long AFTER_NANOS = 2_000_000_000L;
 
   /// How long a node keeps trying to learn the outcome of a commit.
@@ -47,8 +47,6 @@ final class Evidence {
 
   /// The lease parts of the calls for which [Entry.Next#mayHaveLeased] is true.
   private final List<Entry.Lease> lateNexts = new ArrayList<>();
-
-  private final List<Entry.Next> unknownNexts = new ArrayList<>();
 
   /// Items that were given back without losing their places.
   private final Set<Entry.Held> released = new HashSet<>();
@@ -107,9 +105,6 @@ final class Evidence {
       }
       case Entry.Next next -> {
         next.parts().forEach(this::take);
-        if (next.lease().result() == Result.UNKNOWN) {
-          unknownNexts.add(next);
-        }
         if (next.mayHaveLeased()) {
           lateNexts.add(next.lease());
         }
@@ -255,14 +250,6 @@ final class Evidence {
     return unknownLeases.getOrDefault(queue, List.of()).stream()
         .filter(lease -> overlaps(lease.span(), from, to))
         .count();
-  }
-
-  /// The `queue.next` calls to one partition whose outcome is unknown.
-  List<Span> unknownNexts(String queue, int partition) {
-    return unknownNexts.stream()
-        .filter(next -> next.lease().queue().equals(queue) && next.partition() == partition)
-        .map(next -> next.lease().span())
-        .toList();
   }
 
   /// Whether items may have been leased while `lease` was answered without anybody knowing, which

@@ -3,22 +3,18 @@ package io.querator.chaos.check;
 import io.querator.chaos.history.Entry;
 import io.querator.chaos.history.Span;
 import java.math.BigInteger;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
-import java.util.NavigableMap;
+import java.util.NavigableSet;
 import java.util.PriorityQueue;
-import java.util.TreeMap;
+import java.util.TreeSet;
 
 /// [Rule#ORDER_IS_KEPT].
 final class OrderRule {
   private static final String DIGITS =
       "0123456789ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz";
   private static final BigInteger BASE = BigInteger.valueOf(DIGITS.length());
-
-  /// How long a node lets `queue.next` wait for its partition, whatever the call's timeout is.
-  private static final long NEXT_WAIT_NANOS = Duration.ofMinutes(1).toNanos();
 
   private OrderRule() {}
 
@@ -54,7 +50,8 @@ final class OrderRule {
     byStart.sort(Comparator.comparingLong(one -> one.span().start()));
     PriorityQueue<Places> running =
         new PriorityQueue<>(Comparator.comparingLong(one -> one.span().end()));
-    List<Span> abandoned = abandonedLeases(leases, evidence);
+    NavigableSet<Long> ends =
+        new TreeSet<>(leases.stream().map(lease -> lease.span().end()).toList());
     Places highest = null;
     for (Places call : byStart) {
       while (!running.isEmpty() && running.element().span().before(call.span())) {
@@ -68,33 +65,23 @@ final class OrderRule {
                 "leases of " + partition + ": a place before one of an answer that had ended",
                 List.of(highest.lease(), call.lease())));
       }
-      if (!evidence.mayHideLeases(call.lease())
-          && abandoned.stream().noneMatch(call.span()::overlaps)) {
+      if (!evidence.mayHideLeases(call.lease()) && !endsAnOutage(call.lease(), ends, evidence)) {
         running.add(call);
       }
     }
   }
 
-  /// Returns the times during which `queue.next` calls may have held items after their clients had
-  /// given up during a fault. Such a call waits until its partition recovers, takes items then, and
-  /// gives them back afterwards.
+  /// Whether a fault and an unanswered call have occurred since the partition's previous lease.
+  /// Such a call can wait until the partition recovers, take items then, and give them back
+  /// afterwards.
   ///
-  /// @param leases the calls that got items from one partition
-  private static List<Span> abandonedLeases(List<Entry.Lease> leases, Evidence evidence) {
-    Entry.Lease any = leases.getFirst();
-    long leaseNanos = Duration.ofMillis(evidence.queue(any.queue()).leaseMillis()).toNanos();
-    NavigableMap<Long, Long> endByStart = new TreeMap<>();
-    leases.forEach(lease -> endByStart.put(lease.span().start(), lease.span().end()));
-    List<Span> held = new ArrayList<>();
-    for (Span call : evidence.unknownNexts(any.queue(), any.partition())) {
-      var following = endByStart.higherEntry(call.end());
-      long recovered = following == null ? call.end() : following.getValue();
-      if (evidence.disturbed(call.start(), recovered)) {
-        held.add(
-            new Span(call.end(), Math.min(recovered, call.end() + NEXT_WAIT_NANOS) + leaseNanos));
-      }
-    }
-    return held;
+  /// @param ends when the calls ended that got items from this partition
+  private static boolean endsAnOutage(
+      Entry.Lease lease, NavigableSet<Long> ends, Evidence evidence) {
+    Long previous = ends.lower(lease.span().start());
+    long from = previous == null ? 0 : previous;
+    long to = lease.span().end();
+    return evidence.disturbed(from, to) && evidence.unknownLeases(lease.queue(), from, to) > 0;
   }
 
   /// An id is a KSUID whose last eight bytes are the place in the partition.

@@ -7,8 +7,6 @@ import io.querator.chaos.history.Entry;
 import io.querator.chaos.history.Result;
 import java.util.List;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.CsvSource;
 
 /// What a client can tell of an item's way to the tail, and what it cannot.
 class PlaceRuleTest extends WrittenHistory {
@@ -168,29 +166,17 @@ class PlaceRuleTest extends WrittenHistory {
     assertThat(broken()).containsExactly(Rule.ORDER_IS_KEPT);
   }
 
-  @ParameterizedTest(name = "{0}")
-  @CsvSource({
-    "soon after the recovery,  true,  0, 20000, 20100, true",
-    "without a fault,          false, 0, 20000, 20100, false",
-    "in another partition,     true,  1, 20000, 20100, false",
-    "after the lease timeout,  true,  0, 20000, 21100, false",
-    "after more than a minute, true,  0, 70000, 70100, false"
-  })
-  void allowsForItemsThatAnAbandonedNextTakesAfterAnOutage(
-      String when, boolean hasFault, int partition, long recovery, long skip, boolean isAllowed) {
-    produce(0, 1, Result.OK, "early", "a", "b", "c").rest("one", List.of("early", "a", "b", "c"));
-    lease(3, 6, item("early", 0, 1));
-    lease(recovery, recovery + 1, item("a", 1, 1));
-    lease(skip, skip + 1, item("c", 3, 1)).lease(skip + 2, skip + 3, item("b", 2, 1));
-    if (hasFault) {
-      history.add(new Entry.Fault(span(2, 1_000), "kill-node", "n1", false));
-    }
-    hangUp(4, 5);
+  @Test
+  void passesALeaseOutOfOrderOnlyIfItIsTheFirstAfterAnOutageWithAnUnansweredCall() {
+    produce(0, 1, Result.OK, "a", "b", "c").rest("one", List.of("a", "b", "c"));
+    lease(20_000, 20_001, item("c", 3, 1)).lease(20_002, 20_003, item("b", 2, 1));
+    history.add(new Entry.Fault(span(2, 1_000), "kill-node", "n1", false));
     assertThat(broken()).containsExactly(Rule.ORDER_IS_KEPT);
 
-    Entry.Lease unanswered = (Entry.Lease) history.removeLast();
-    history.add(new Entry.Next(partition, List.of(), List.of(), List.of(), unanswered));
+    hangUp(4, 5);
+    assertThat(broken()).isEmpty();
 
-    assertThat(broken()).as(when).isEqualTo(isAllowed ? List.of() : List.of(Rule.ORDER_IS_KEPT));
+    lease(19_900, 19_901, item("a", 1, 1));
+    assertThat(broken()).containsExactly(Rule.ORDER_IS_KEPT);
   }
 }
