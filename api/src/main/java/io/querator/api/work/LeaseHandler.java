@@ -23,7 +23,6 @@ import io.querator.queue.waiting.Waiter;
 import io.querator.service.ServedQueue;
 import io.querator.service.lease.LeaseResult;
 import io.querator.service.lease.LeaseWait;
-import io.querator.service.routing.PartitionSlot;
 import io.querator.storage.Micros;
 import java.time.Duration;
 import java.util.Collections;
@@ -60,7 +59,7 @@ public record LeaseHandler(
       try {
         return lease(queue, waiter, LeaseWait.until(deadline), context);
       } catch (ReplyException e) {
-        throw explain(queue, e);
+        throw explain(queue, e, deadline);
       }
     }
     ShortPoll poll = new ShortPoll(() -> queues.service().stats().supply(queue));
@@ -73,20 +72,15 @@ public record LeaseHandler(
 
   /// Returns the error to report for a request that has waited and then ended with `refusal`. A
   /// queue is not reported as empty while one of its partitions is failing, because that partition
-  /// may have items. The owners are asked only if there is a sign of such a failure.
-  ReplyException explain(ServedQueue queue, ReplyException refusal) {
-    if (!refusal.why().equals(Optional.of(RefusalCode.NO_ITEMS))
-        || queue.partitions().stream().noneMatch(LeaseHandler::seemsFailing)) {
+  /// may have items.
+  ReplyException explain(ServedQueue queue, ReplyException refusal, long deadline) {
+    if (!refusal.why().equals(Optional.of(RefusalCode.NO_ITEMS))) {
       return refusal;
     }
-    Set<Integer> unknown = queues.service().stats().supply(queue).unknown();
-    return unknown.isEmpty()
+    Set<Integer> failing = queues.service().stats().failing(queue, deadline);
+    return failing.isEmpty()
         ? refusal
-        : Refusals.notExecuted(Collections.min(unknown), Reason.FAILING);
-  }
-
-  private static boolean seemsFailing(PartitionSlot slot) {
-    return slot.isReportedFailing() || slot.healthForChoice() == PartitionSlot.Health.FAILING;
+        : Refusals.notExecuted(Collections.min(failing), Reason.FAILING);
   }
 
   /// Waits for items.

@@ -137,13 +137,14 @@ final class NextHandler implements CallHandler<QueueNextRequest, QueueLeaseRespo
       QueueLeaseResponse ended,
       boolean ends) {
     Waiter waiter = context.waiter(request.getClientId(), request.getBatchSize(), null);
+    LeaseWait wait = leaseWait(queue, request, context);
     try {
-      return leases.lease(queue, waiter, leaseWait(queue, request, context), context).toBuilder()
+      return leases.lease(queue, waiter, wait, context).toBuilder()
           .addAllLost(ended.getLostList())
           .addAllCancelled(ended.getCancelledList())
           .build();
     } catch (ReplyException e) {
-      ReplyException refusal = ends ? e : leases.explain(queue, e);
+      ReplyException refusal = ends ? e : leases.explain(queue, e, wait.deadline());
       if (ends || refusal.why().equals(Optional.of(RefusalCode.NO_ITEMS))) {
         return ended;
       }

@@ -4,6 +4,7 @@ import io.querator.cluster.NodeId;
 import io.querator.queue.inspect.LeaseHolder;
 import io.querator.service.ServedQueue;
 import io.querator.service.routing.PartitionRouter;
+import io.querator.service.routing.PartitionSlot;
 import io.querator.service.routing.PartitionSlot.Health;
 import io.querator.service.routing.Peers;
 import io.querator.storage.Micros;
@@ -31,6 +32,10 @@ public final class ClusterStats {
 
   /// How long to wait for a partition that is changing owners.
   private static final Duration MOVE_WAIT_MAX = Duration.ofSeconds(1);
+
+  /// A request that is further past its deadline than this does not ask the owners about failures,
+  /// because that can take another second.
+  private static final long LATE_MICROS_MAX = 500_000;
 
   private static final Duration DEAD_LETTERS_WAIT_MAX = Duration.ofSeconds(5);
 
@@ -161,6 +166,24 @@ public final class ClusterStats {
       }
     }
     return new Supply(deliverable, unknown);
+  }
+
+  /// Returns the indexes of the partitions whose failure may have kept items from a lease request.
+  /// The owners are asked only if there is a sign of such a failure. For a late request, the sign
+  /// alone counts.
+  ///
+  /// @param deadline the request's deadline, in microseconds since 1970
+  public Set<Integer> failing(ServedQueue queue, long deadline) {
+    Set<Integer> suspected =
+        queue.partitions().stream()
+            .filter(slot -> slot.isReportedFailing() || slot.healthForChoice() == Health.FAILING)
+            .map(PartitionSlot::index)
+            .collect(Collectors.toSet());
+    if (suspected.isEmpty() || queue.record().definition().pause().lease()) {
+      return Set.of();
+    }
+    boolean isLate = Micros.of(clock.instant()) - deadline > LATE_MICROS_MAX;
+    return isLate ? suspected : supply(queue).unknown();
   }
 
   /// Waits briefly until the items that have died in a queue are in its dead-letter queue. It does

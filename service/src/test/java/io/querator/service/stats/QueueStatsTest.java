@@ -135,6 +135,34 @@ class QueueStatsTest {
     }
   }
 
+  @Test
+  void confirmsAReportedFailureWithTheOwnerUnlessTheRequestIsLate() {
+    try (TestService service = new TestService().started()) {
+      ServedQueue queue = service.queue(1);
+      List<Object> asked = new CopyOnWriteArrayList<>();
+      Peers peers =
+          ScriptedPeers.of(
+              Map.of(
+                  "stats",
+                  arguments -> {
+                    asked.add(arguments[0]);
+                    return Optional.of(List.of(stats(Set.of(), partition(0, 9, 0))));
+                  }));
+      ClusterStats stats = new ClusterStats(peers, InstantSource.fixed(Instant.EPOCH), Set::of);
+      PartitionSlot slot = queue.partitions().getFirst();
+      slot.ownedBy(OTHER, true);
+      long aSecondAgo = -1_000_000;
+      assertThat(stats.failing(queue, aSecondAgo)).isEmpty();
+
+      slot.reportFailing(true);
+      assertThat(stats.failing(queue, aSecondAgo)).containsExactly(0);
+      assertThat(asked).isEmpty();
+
+      assertThat(stats.failing(queue, 0)).isEmpty();
+      assertThat(asked).containsExactly(OTHER);
+    }
+  }
+
   /// An overview reads partitions only once they have changed, and misses no change.
   @Test
   void tellsAnOverviewOfEachChange() {
