@@ -40,7 +40,7 @@ public final class GatedCatalogue implements Catalogue {
   }
 
   /// What happens when the versions of all queues have been read.
-  void afterVersions(Runnable happens) {
+  public void afterVersions(Runnable happens) {
     afterVersions = happens;
   }
 

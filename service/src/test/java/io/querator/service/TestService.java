@@ -146,7 +146,7 @@ public final class TestService implements AutoCloseable {
     return queue;
   }
 
-  void repartition(ServedQueue queue, int partitions) {
+  public void repartition(ServedQueue queue, int partitions) {
     node.definitions()
         .update(queue.name(), before -> with(before, before.deadQueue(), partitions), soon());
   }

@@ -78,15 +78,15 @@ public final class PartitionDrains implements OwnerTask {
     return "removal of a drained partition";
   }
 
-  /// Returns the draining partitions that can be dropped. A partition is kept while a higher
-  /// partition may still hold idempotency keys. If it were dropped and created again, it would have
-  /// other scores in [io.querator.service.routing.KeyPlacement], and could hide the partition that
-  /// holds a key.
   @Override
   public boolean appliesTo(ServedQueue queue) {
     return queue.isDraining();
   }
 
+  /// Returns the draining partitions that can be dropped. A partition is kept while a higher
+  /// partition may still hold idempotency keys. If it were dropped and created again, it would have
+  /// other scores in [io.querator.service.routing.KeyPlacement], and could hide the partition that
+  /// holds a key.
   @Override
   public List<PartitionSlot> partitionsWithWork(ServedQueue queue) {
     return queue.partitions().reversed().stream()
@@ -157,8 +157,10 @@ public final class PartitionDrains implements OwnerTask {
     pause(slot);
     PartitionStore store = partition.unfilteredStore();
     Opened fenced = Seal.fence(store, partition.opened());
-    // If the partition was active again in the meantime, it may have received idempotency keys.
+    // The partition may have received idempotency keys in the meantime, if it was active again
+    // or a node used an outdated definition.
     if (!queue.record().repartitionedAt().equals(drainsSince)
+        || mayBeAskedForKeys(queue, slot)
         || !isEmptyInStorage(partition, description.marks())
         || !receipts.isUnchanged()) {
       return;
@@ -170,6 +172,7 @@ public final class PartitionDrains implements OwnerTask {
         definitions.forget(
             queue.name(),
             Set.of(slot.key()),
+            drainsSince,
             () -> store.superseded(Map.of(sealed.key(), sealed.epoch())).isEmpty());
     if (forgotten.isEmpty()) {
       return;
@@ -189,13 +192,15 @@ public final class PartitionDrains implements OwnerTask {
     ended.orTimeout(CALL_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS).join();
   }
 
+  /// Looks for every kind of row, because the partition may have stored its first row of a kind
+  /// after `marks` were read.
   private static boolean isEmptyInStorage(Partition partition, LowWaterMarks marks) {
     PartitionStore store = partition.unfilteredStore();
     Opened opened = partition.opened();
     PositionRange notReady = new PositionRange(Math.min(marks.subqueues(), marks.notQueued()), -1);
     return store.heads(opened, new PositionRange(marks.ready(), Long.MAX_VALUE), 1).isEmpty()
-        && !(marks.hasSubqueues() && new ChainReader(store, opened).hasRows())
-        && !(partition.usesJobFormat() && OutgoingCancellations.exist(store, opened))
+        && !new ChainReader(store, opened).hasRows()
+        && !OutgoingCancellations.exist(store, opened)
         && RowPages.first(store, opened, notReady, marks::isLive) == null;
   }
 

@@ -342,8 +342,8 @@ public final class QueueDefinitions {
         repartitioned ? updatedAt : before.repartitionedAt());
   }
 
-  /// Removes drained partitions from a queue's record. A partition that has become active again is
-  /// kept.
+  /// Removes drained partitions from a queue's record. They are kept if the partition count has
+  /// changed after `drainsSince`, because they may have been active again.
   ///
   /// @param stillSealed whether nobody has opened the partitions since they were sealed. It is
   ///   asked between the read and the compare-and-set, so a later owner's
@@ -351,10 +351,10 @@ public final class QueueDefinitions {
   /// @return the records of the partitions that were removed
   /// @throws StorageException if a storage is unavailable. They may or may not have been removed
   List<PartitionRecord> forget(
-      String name, Set<PartitionKey> drained, BooleanSupplier stillSealed) {
+      String name, Set<PartitionKey> drained, Instant drainsSince, BooleanSupplier stillSealed) {
     for (int i = 0; i < TRIES; i++) {
       Optional<QueueRecord> found = catalogue.queue(name);
-      if (found.isEmpty()) {
+      if (found.isEmpty() || !found.get().repartitionedAt().equals(drainsSince)) {
         return List.of();
       }
       QueueRecord before = found.get();
@@ -404,7 +404,7 @@ public final class QueueDefinitions {
         storages.all().getFirst().store().confirmWrites();
         return DefinitionResult.NO_SUCH_QUEUE;
       }
-      DefinitionResult notEmpty = ifUnused ? refusalUnlessEmpty(name, deadline) : null;
+      DefinitionResult notEmpty = ifUnused ? refusalUnlessEmpty(found.get(), deadline) : null;
       if (notEmpty != null) {
         return notEmpty;
       }
@@ -434,10 +434,13 @@ public final class QueueDefinitions {
 
   /// Returns null if the queue has no items. While a partition is changing owners, it asks all
   /// partitions again, so that none of the answers is old when the queue is deleted.
-  private @Nullable DefinitionResult refusalUnlessEmpty(String name, long deadline) {
-    ServedQueue queue = queues.find(name);
+  private @Nullable DefinitionResult refusalUnlessEmpty(QueueRecord stored, long deadline) {
+    ServedQueue queue = queues.find(stored.name());
     if (queue == null) {
       return null;
+    }
+    if (!queue.record().repartitionedAt().equals(stored.repartitionedAt())) {
+      return DefinitionResult.CONTENDED; // This node may not know all the partitions yet.
     }
     PartitionRouter router = new PartitionRouter(peers, clock);
     List<Outcome<Boolean>> answers =

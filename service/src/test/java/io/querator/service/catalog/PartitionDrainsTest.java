@@ -9,14 +9,18 @@ import static org.awaitility.Awaitility.await;
 import io.querator.queue.Outcome;
 import io.querator.queue.Produced;
 import io.querator.service.GatedCatalogue;
+import io.querator.service.ServedQueue;
 import io.querator.service.Storage;
 import io.querator.service.TestService;
 import io.querator.service.routing.PartitionSlot;
 import io.querator.storage.Micros;
+import io.querator.storage.PartitionKey;
 import io.querator.storage.StorageException;
 import io.querator.storage.memory.MemoryCatalogue;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.List;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -101,6 +105,20 @@ class PartitionDrainsTest {
     } finally {
       resumed.complete(false);
     }
+  }
+
+  @Test
+  void aRemovalFailsIfThePartitionWasActiveAgainSinceItWasChecked() {
+    ServedQueue queue = service.queue(2);
+    service.produceInto(queue, 1, "a");
+    service.repartition(queue, 1);
+    Instant drainsSince = queue.record().repartitionedAt();
+    Set<PartitionKey> drained = Set.of(queue.partitions().getLast().key());
+    service.repartition(queue, 2);
+    service.repartition(queue, 1);
+
+    assertThat(service.node.definitions().forget(queue.name(), drained, drainsSince, () -> true))
+        .isEmpty();
   }
 
   /// Creates a queue with two partitions, and lowers the count to one.
