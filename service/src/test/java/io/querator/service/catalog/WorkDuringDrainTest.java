@@ -84,6 +84,7 @@ class WorkDuringDrainTest {
     failing = null;
     assertThat(payload(service.lease(service.find("next"), 1).items().getFirst())).isEqualTo("b");
 
+    EVENTUALLY.until(queue.partitions().getLast()::isCertainlyEmpty);
     // A reopened partition assumes that it has idempotency keys.
     skipped = Limits.IDEMPOTENCY_KEY_RETENTION.multipliedBy(2);
     EVENTUALLY.until(() -> !queue.isDraining());
