@@ -192,8 +192,8 @@ public final class PartitionDrains implements OwnerTask {
     ended.orTimeout(CALL_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS).join();
   }
 
-  /// Looks for every kind of row, because the partition may have stored its first row of a kind
-  /// after `marks` were read.
+  /// Always looks for chain rows and cancellations, because the partition may have stored its first
+  /// one after `marks` were read.
   private static boolean isEmptyInStorage(Partition partition, LowWaterMarks marks) {
     PartitionStore store = partition.unfilteredStore();
     Opened opened = partition.opened();

@@ -435,12 +435,15 @@ public final class QueueDefinitions {
   /// Returns null if the queue has no items. While a partition is changing owners, it asks all
   /// partitions again, so that none of the answers is old when the queue is deleted.
   private @Nullable DefinitionResult refusalUnlessEmpty(QueueRecord stored, long deadline) {
+    if (!knowsPartitions(queues.find(stored.name()), stored)) {
+      await(follower.changedElsewhere(stored.name()), deadline);
+    }
     ServedQueue queue = queues.find(stored.name());
     if (queue == null) {
       return null;
     }
-    if (!queue.record().repartitionedAt().equals(stored.repartitionedAt())) {
-      return DefinitionResult.CONTENDED; // This node may not know all the partitions yet.
+    if (!knowsPartitions(queue, stored)) {
+      return DefinitionResult.CONTENDED;
     }
     PartitionRouter router = new PartitionRouter(peers, clock);
     List<Outcome<Boolean>> answers =
@@ -453,6 +456,10 @@ public final class QueueDefinitions {
       return DefinitionResult.NOT_EMPTY;
     }
     return answers.stream().allMatch(HAS_NO_ITEMS::equals) ? null : DefinitionResult.CONTENDED;
+  }
+
+  private static boolean knowsPartitions(@Nullable ServedQueue queue, QueueRecord stored) {
+    return queue != null && queue.record().repartitionedAt().equals(stored.repartitionedAt());
   }
 
   private Outcome<Boolean> checkEmpty(PartitionRouter router, PartitionSlot slot, long deadline) {

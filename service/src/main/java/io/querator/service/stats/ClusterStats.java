@@ -169,8 +169,8 @@ public final class ClusterStats {
   }
 
   /// Returns the indexes of the partitions whose failure may have kept items from a lease request.
-  /// The owners are asked only if there is a sign of such a failure. For a late request, the sign
-  /// alone counts.
+  /// The owners are asked only if there is a sign of such a failure. A late request gets the
+  /// suspected partitions unconfirmed.
   ///
   /// @param deadline the request's deadline, in microseconds since 1970
   public Set<Integer> failing(ServedQueue queue, long deadline) {

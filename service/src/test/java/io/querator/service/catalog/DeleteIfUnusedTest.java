@@ -29,7 +29,7 @@ class DeleteIfUnusedTest {
         other.produceInto(queue, 1, "a");
 
         assertThat(lagging.node.definitions().delete(name, true, lagging.soon()))
-            .isEqualTo(DefinitionResult.CONTENDED);
+            .isEqualTo(DefinitionResult.NOT_EMPTY);
         assertThat(stored.queue(name)).isPresent();
       }
     }

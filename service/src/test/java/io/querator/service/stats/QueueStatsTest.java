@@ -3,6 +3,7 @@ package io.querator.service.stats;
 import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.tuple;
+import static org.awaitility.Awaitility.await;
 
 import io.querator.cluster.NodeId;
 import io.querator.queue.AddCommand.NewItem;
@@ -154,12 +155,17 @@ class QueueStatsTest {
       long aSecondAgo = -1_000_000;
       assertThat(stats.failing(queue, aSecondAgo)).isEmpty();
 
-      slot.reportFailing(true);
-      assertThat(stats.failing(queue, aSecondAgo)).containsExactly(0);
-      assertThat(asked).isEmpty();
+      // The service resets the report every few seconds.
+      await()
+          .untilAsserted(() -> {
+            asked.clear();
+            slot.reportFailing(true);
+            assertThat(stats.failing(queue, aSecondAgo)).containsExactly(0);
+            assertThat(asked).isEmpty();
 
-      assertThat(stats.failing(queue, 0)).isEmpty();
-      assertThat(asked).containsExactly(OTHER);
+            assertThat(stats.failing(queue, 0)).isEmpty();
+            assertThat(asked).containsExactly(OTHER);
+          });
     }
   }
 
