@@ -57,6 +57,7 @@ final class ArchitectureTest {
               "io.querator.client..",
               "io.querator.storage..",
               "io.querator.logs..",
+              "io.querator.fault..",
               "de.bwaldvogel.mongo..",
               "org.opentest4j..",
               "io.querator.cli.process..",

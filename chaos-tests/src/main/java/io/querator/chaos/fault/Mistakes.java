@@ -8,7 +8,7 @@ import io.querator.chaos.history.Entry;
 import io.querator.chaos.history.History;
 import io.querator.chaos.history.ServiceCheck;
 import io.querator.chaos.history.Span;
-import io.querator.chaos.network.Link;
+import io.querator.fault.Link;
 import java.io.IOException;
 import java.sql.SQLException;
 import java.time.Duration;

@@ -1,5 +1,6 @@
 package io.querator.chaos.network;
 
+import io.querator.fault.Link;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;

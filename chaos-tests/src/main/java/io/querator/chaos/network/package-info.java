@@ -1,6 +1,6 @@
-/// The network between clients, nodes and the database, whose links can be broken.
+/// The load balancer, and the hosts on which nodes run.
 ///
-/// Start reading at [Link].
+/// Start reading at [Balancer].
 @NullMarked
 package io.querator.chaos.network;
 

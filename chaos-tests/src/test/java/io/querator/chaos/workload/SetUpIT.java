@@ -3,14 +3,14 @@ package io.querator.chaos.workload;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.querator.chaos.network.Condition;
-import io.querator.chaos.network.Link;
 import io.querator.cli.process.ChildNode;
 import io.querator.client.ClientSettings;
 import io.querator.client.QueratorClient;
 import io.querator.client.message.Push;
 import io.querator.client.message.QueueInfo;
 import io.querator.client.message.QueuesInfoRequest;
+import io.querator.fault.Condition;
+import io.querator.fault.Link;
 import io.querator.logs.ServerLogs;
 import java.io.IOException;
 import java.net.InetSocketAddress;

@@ -4,11 +4,11 @@ import static io.querator.sdk.Patience.await;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.tuple;
 
-import io.querator.chaos.network.Condition;
-import io.querator.chaos.network.Link;
 import io.querator.client.Call;
 import io.querator.client.message.QueueLeaseItem;
 import io.querator.client.message.StorageItem;
+import io.querator.fault.Condition;
+import io.querator.fault.Link;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.net.URI;

@@ -3,8 +3,6 @@ package io.querator.simulation.scenario;
 import static io.querator.simulation.kernel.Scheduler.RANDOM;
 
 import io.querator.chaos.cluster.Cluster;
-import io.querator.chaos.network.Condition;
-import io.querator.chaos.network.Link;
 import io.querator.chaos.workload.Tasks;
 import io.querator.client.ClientSettings;
 import io.querator.client.QueratorClient;
@@ -12,6 +10,8 @@ import io.querator.client.message.FailureHandler;
 import io.querator.client.message.QueueInfo;
 import io.querator.client.message.QueuePartitionStats;
 import io.querator.client.message.QueueStatsRequest;
+import io.querator.fault.Condition;
+import io.querator.fault.Link;
 import io.querator.simulation.world.Journal;
 import java.io.IOException;
 import java.time.Duration;

@@ -3,11 +3,11 @@ package io.querator.simulation.scenario;
 import static io.querator.simulation.kernel.Scheduler.RANDOM;
 
 import io.querator.chaos.cluster.Cluster;
-import io.querator.chaos.network.Condition;
 import io.querator.chaos.workload.Tasks;
 import io.querator.client.QueratorClient;
 import io.querator.client.message.QueueProduceItem;
 import io.querator.client.message.QueueProduceRequest;
+import io.querator.fault.Condition;
 import io.querator.simulation.world.DatabaseServer;
 import io.querator.simulation.world.Journal;
 import java.io.IOException;
