@@ -8,10 +8,11 @@ public enum Release {
   V0_3(6),
   V0_4(7),
   V0_5(8),
-  V0_6(9);
+  V0_6(9),
+  V0_7(10);
 
   /// The version of this build.
-  public static final Release CURRENT = V0_6;
+  public static final Release CURRENT = V0_7;
 
   private final int featureLevel;
 

@@ -70,7 +70,7 @@ final class SpringExamplesIT {
         tar cf - .mvn pom.xml */pom.xml tests/*/pom.xml deploy/*/pom.xml sdk/*/pom.xml deploy/packaging/maven-repository \
           client/src/main sdk/spring-boot/src/main | tar xf - -C "$COPY/checkout"
         cd "$COPY"
-        find checkout -name pom.xml -exec sed -i.old "s/0.6.0-SNAPSHOT/$VERSION/" {} +
+        find checkout -name pom.xml -exec sed -i.old "s/0.7.0-SNAPSHOT/$VERSION/" {} +
         MAVEN_OPTS=-Dmaven.javadoc.skip checkout/deploy/packaging/maven-repository "$COPY/maven"
         rm -rf checkout
         """);
@@ -154,7 +154,7 @@ final class SpringExamplesIT {
         copy.resolve("pom.xml"),
         pom.replace(NEWEST_BOOT, boot)
             .replace("webmvc", boot.startsWith("3.") ? "web" : "webmvc")
-            .replace("0.6.0-SNAPSHOT", VERSION)
+            .replace("0.7.0-SNAPSHOT", VERSION)
             .replace("<build>", repositories + "<build>"));
     Script.run(
         copy.getFileName().toString(),
