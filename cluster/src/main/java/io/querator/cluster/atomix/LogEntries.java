@@ -1,6 +1,7 @@
 package io.querator.cluster.atomix;
 
 import com.esotericsoftware.kryo.Kryo;
+import com.esotericsoftware.kryo.KryoException;
 import com.esotericsoftware.kryo.Serializer;
 import com.esotericsoftware.kryo.io.Input;
 import com.esotericsoftware.kryo.io.Output;
@@ -15,6 +16,7 @@ import io.atomix.protocols.raft.storage.log.entry.OpenSessionEntry;
 import io.atomix.protocols.raft.storage.log.entry.QueryEntry;
 import io.atomix.utils.serializer.Namespace;
 import java.util.List;
+import java.util.function.IntPredicate;
 
 /// Writes Raft log entries in Atomix's format, and adds an end-of-log marker after each entry.
 ///
@@ -37,23 +39,31 @@ final class LogEntries extends Serializer<Object> {
   private static final int END = 0;
 
   private final Class<?> kind;
+  private final IntPredicate endsFile;
 
-  private LogEntries(Class<?> kind) {
+  private LogEntries(Class<?> kind, IntPredicate endsFile) {
     this.kind = kind;
+    this.endsFile = endsFile;
   }
 
   /// Returns a namespace whose encoding is identical to that of [RaftNamespaces#RAFT_STORAGE].
-  static Namespace namespace() {
+  ///
+  /// @param endsFile whether an entry that would begin at this position goes to a new file instead
+  static Namespace namespace(IntPredicate endsFile) {
     Namespace.Builder all = Namespace.builder().register(RaftNamespaces.RAFT_STORAGE);
     for (Class<?> kind : KINDS) {
       int id = RaftNamespaces.RAFT_STORAGE.run(kryo -> kryo.getRegistration(kind).getId());
-      all.nextId(id).register(new LogEntries(kind), kind);
+      all.nextId(id).register(new LogEntries(kind, endsFile), kind);
     }
     return all.build();
   }
 
   @Override
   public void write(Kryo kryo, Output log, Object entry) {
+    if (endsFile.test(log.position())) {
+      // Atomix takes this for the end of the file, and writes the entry to a new one.
+      throw new KryoException("the log file is full");
+    }
     plain(kryo).write(kryo, log, entry);
     int next = log.position();
     log.writeInt(END);

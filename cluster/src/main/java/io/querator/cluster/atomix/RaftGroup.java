@@ -13,11 +13,11 @@ import io.atomix.protocols.raft.RaftClient;
 import io.atomix.protocols.raft.RaftServer;
 import io.atomix.protocols.raft.cluster.impl.RaftClusterContext;
 import io.atomix.protocols.raft.cluster.impl.RaftMemberContext;
+import io.atomix.protocols.raft.impl.RaftContext;
 import io.atomix.protocols.raft.partition.impl.RaftClientCommunicator;
 import io.atomix.protocols.raft.partition.impl.RaftNamespaces;
 import io.atomix.protocols.raft.session.CommunicationStrategy;
-import io.atomix.protocols.raft.storage.RaftStorage;
-import io.atomix.storage.StorageLevel;
+import io.atomix.protocols.raft.storage.log.RaftLog;
 import io.atomix.utils.serializer.Serializer;
 import io.querator.cluster.CommandCodec;
 import io.querator.cluster.NodeId;
@@ -56,7 +56,7 @@ public final class RaftGroup implements AutoCloseable {
   /// The prefix of the subjects of all Raft messages.
   public static final String SUBJECTS = RaftMessages.PREFIX;
 
-  private static final String NAME = "ownership";
+  private static final String NAME = LogFolder.NAME;
 
   /// The messages that seeds exchange, as named by `RaftMessageContext`. All others are local.
   private static final List<String> MESSAGES =
@@ -94,14 +94,20 @@ public final class RaftGroup implements AutoCloseable {
   private static final long SESSION_PAUSE_NANOS = TimeUnit.MILLISECONDS.toNanos(20);
 
   private static final long SESSION_PAUSE_MAX_NANOS = TimeUnit.MILLISECONDS.toNanos(160);
-  private static final int ENTRY_BYTES_MAX = 8 << 20;
+
+  /// Atomix compacts a file no sooner than ten seconds after the log has moved on to the next one.
+  private static final Duration TIDY_INTERVAL = Duration.ofSeconds(1);
+
   private static final Logger log = LoggerFactory.getLogger(RaftGroup.class);
 
   private final RaftSettings settings;
   private final Runnable elected;
   private final OwnershipService.Type type;
   private final RaftMessages messages;
+  private final LogFolder folder;
   private final RaftServer server;
+  private final RaftContext context;
+  private final LogReaders readers;
 
   /// Opens and closes sessions one at a time, because Raft's own threads must not block.
   private final ExecutorService sessions =
@@ -149,7 +155,10 @@ public final class RaftGroup implements AutoCloseable {
           atRest = table.isAtRest();
           follower.accept(latest);
         });
+    folder = new LogFolder(settings.directory(), settings.segmentBytes());
     server = server();
+    context = ((RaftClusterContext) server.cluster()).getContext();
+    readers = new LogReaders(context.getLog());
   }
 
   /// While `condition` is false, this seed sends no requests to other seeds. It therefore wins no
@@ -182,6 +191,8 @@ public final class RaftGroup implements AutoCloseable {
   /// @return a future that completes when the group has a leader and this seed has caught up, which
   ///   requires a majority of the seeds
   public CompletableFuture<?> start() {
+    context.getThreadContext().schedule(TIDY_INTERVAL, TIDY_INTERVAL, readers::closeAbandoned);
+    server.addRoleChangeListener(this::closeFollowersReaders);
     server.addRoleChangeListener(role -> later(() -> changed(role)));
     CompletableFuture<?> joined = server.bootstrap(seeds());
     started = true;
@@ -211,9 +222,24 @@ public final class RaftGroup implements AutoCloseable {
 
   /// Returns the leader's replication state for another seed.
   private @Nullable RaftMemberContext state(MemberId seed) {
-    return server.cluster() instanceof RaftClusterContext cluster
-        ? cluster.getMemberState(seed)
-        : null;
+    return context.getCluster().getMemberState(seed);
+  }
+
+  /// Each new leader opens a log reader for each follower, and Atomix never closes them. See
+  /// [LogReaders] for what an open reader costs.
+  private void closeFollowersReaders(RaftServer.Role role) {
+    if (role != RaftServer.Role.LEADER) {
+      context.getCluster().getRemoteMemberStates().forEach(seed -> seed.getLogReader().close());
+    }
+  }
+
+  /// A file ends early only if it is the log's only file, because Atomix holds 16 MiB of heap for
+  /// each earlier file.
+  private boolean endsFile(int position) {
+    RaftLog stored = context.getLog();
+    return position > LogFolder.FILL_BYTES
+        && !stored.isCompactable(Long.MAX_VALUE)
+        && folder.hasRoomForNewFile();
   }
 
   /// Makes the leader resend its snapshot. Atomix sends it only once, so a seed that restarts with
@@ -260,16 +286,7 @@ public final class RaftGroup implements AutoCloseable {
         .withHeartbeatInterval(settings.heartbeatInterval())
         .withElectionTimeout(settings.electionTimeout())
         .withSessionTimeout(SESSION_TIMEOUT_MAX)
-        .withStorage(
-            RaftStorage.builder()
-                .withPrefix(NAME)
-                .withDirectory(settings.directory().toFile())
-                .withStorageLevel(StorageLevel.MAPPED)
-                .withNamespace(LogEntries.namespace())
-                .withMaxSegmentSize(settings.segmentBytes())
-                .withMaxEntrySize(Math.min(ENTRY_BYTES_MAX, settings.segmentBytes() / 2))
-                .withFlushOnCommit(true)
-                .build())
+        .withStorage(folder.open(this::endsFile))
         .build();
   }
 
@@ -412,13 +429,22 @@ public final class RaftGroup implements AutoCloseable {
     if (leading != null) {
       leading.close();
     }
-    CompletableFuture<?> ended =
-        server.isRunning() ? server.shutdown() : CompletableFuture.completedFuture(null);
-    ended
+    CompletableFuture.runAsync(this::stopServer, context.getThreadContext())
         .<@Nullable Object>handle((_, _) -> null)
         .completeOnTimeout(null, STOP_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS)
         .join();
     messages.close();
     sessions.shutdown();
+  }
+
+  /// Runs on Raft's thread. Atomix's own `shutdown` refuses a server that has never had a leader,
+  /// and unmaps the log while Raft's thread may still read it.
+  private void stopServer() {
+    try {
+      context.transition(RaftServer.Role.INACTIVE);
+      readers.closeAll();
+    } finally {
+      context.close();
+    }
   }
 }

@@ -40,7 +40,7 @@ class LogEntriesTest {
 
   @Test
   void bringsNoEntryBackThatWasReplaced(@TempDir Path directory) {
-    try (RaftLog log = open(directory, LogEntries.namespace())) {
+    try (RaftLog log = open(directory, LogEntries.namespace(_ -> false))) {
       LongStream.of(1, 2, 2, 2).forEach(term -> append(log, term, 10));
 
       log.writer().truncate(1);
@@ -48,7 +48,7 @@ class LogEntriesTest {
 
       assertThat(terms(log)).containsExactly(1L, 3L);
     }
-    try (RaftLog log = open(directory, LogEntries.namespace())) {
+    try (RaftLog log = open(directory, LogEntries.namespace(_ -> false))) {
       assertThat(terms(log)).containsExactly(1L, 3L);
     }
   }
@@ -58,7 +58,7 @@ class LogEntriesTest {
   void sharesALogWithNodesThatWriteItAsAtomixDoes(@TempDir Path directory) {
     List<Long> written = new ArrayList<>();
     Namespace atomix = RaftNamespaces.RAFT_STORAGE;
-    for (Namespace entries : List.of(atomix, LogEntries.namespace(), atomix)) {
+    for (Namespace entries : List.of(atomix, LogEntries.namespace(_ -> false), atomix)) {
       try (RaftLog log = open(directory, entries)) {
         assertThat(terms(log)).isEqualTo(written);
         for (int bytes = 0; bytes < 300; bytes++) {
