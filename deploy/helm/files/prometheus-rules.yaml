@@ -37,6 +37,16 @@ groups:
         annotations:
           summary: Node {{ $labels.instance }} does not answer.
           description: Start it again.
+      # A node that is cut off misses all other seeds, so only nodes that reach a leader count.
+      - alert: QueratorSeedMissing
+        expr: >-
+          max by (job, namespace, seed) (cluster_seed_missing{job="querator"} > 0
+          and ignoring (seed) cluster_seed_failures_tolerated{job="querator"} >= 0)
+        for: 5m
+        labels: {severity: warning}
+        annotations:
+          summary: Seed node {{ $labels.seed }} is missing, so the cluster survives fewer failures.
+          description: Start the node. If it is running, read its log, and check its network.
       - alert: QueratorNodeCutOff
         expr: cluster_renewal_age_seconds{job="querator"} > 5
         for: 5m

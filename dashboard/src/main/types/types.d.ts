@@ -68,6 +68,10 @@ export interface Cluster {
   /** What that node says of itself. */
   health: { status: string; notes?: string[]; output?: string; checks?: Record<string, { status: string; output?: string }[]> };
   nodes: Member[];
+  seeds?: string[];
+  missing_seeds?: string[];
+  /** -1 if that node reaches no leader. */
+  seed_failures_tolerated?: number;
   failovers: Failover[];
   findings?: api.NodeFinding[];
   partitions: Owned[];

@@ -39,6 +39,21 @@ tests:
         exp_samples:
           - {labels: '{severity="critical"}', value: 5}
           - {labels: '{severity="warning"}', value: 17}
+  # The seed node c is cut off from a and b at 2 m.
+  - interval: 1m
+    input_series:
+      - {series: 'cluster_seed_failures_tolerated{job="querator", instance="a"}', values: 1 1 0+0x8}
+      - {series: 'cluster_seed_missing{job="querator", instance="a", seed="b"}', values: 0+0x10}
+      - {series: 'cluster_seed_missing{job="querator", instance="a", seed="c"}', values: 0 0 1+0x8}
+      - {series: 'cluster_seed_failures_tolerated{job="querator", instance="c"}', values: 1 1 -1+0x8}
+      - {series: 'cluster_seed_missing{job="querator", instance="c", seed="b"}', values: 0 0 1+0x8}
+      - {series: 'cluster_seed_missing{job="querator", instance="c", seed="c"}', values: 0+0x10}
+    promql_expr_test:
+      - {eval_time: 5m, expr: 'ALERTS{alertname="QueratorSeedMissing", alertstate="firing"}', exp_samples: []}
+      - eval_time: 10m
+        expr: count by (seed) (ALERTS{alertname="QueratorSeedMissing", alertstate="firing"})
+        exp_samples:
+          - {labels: '{seed="c"}', value: 1}
   # Certificates that live for six days (518400 s), or for ten years.
   - interval: 1m
     input_series:

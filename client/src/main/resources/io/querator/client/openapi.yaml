@@ -4039,6 +4039,9 @@ paths:
                     generation: 1
                     moves: 3
                     feature_level: 1
+                    seeds: [a, b, c]
+                    missing_seeds: [c]
+                    seed_failures_tolerated: 0
                     missing_partitions:
                       archive: 'is not configured, but partitions lie on it: email-queue/1'
                     health: {status: pass}

@@ -80,6 +80,13 @@ const failover = one => html`<tr>
   <td class="n ${one.not_served_yet > 0 ? 'warn' : ''}">${one.seconds < 10 ? `${one.seconds.toFixed(1)} s` : span(one.seconds)}${one.not_served_yet > 0 ? ' so far' : ''}</td>
 </tr>`;
 
+/** Says nothing about a healthy single seed node. @param {Cluster} cluster */
+function outlook({ seeds = [], missing_seeds: missing = [], seed_failures_tolerated: tolerated = 0 }) {
+  if (seeds.length <= 1 && missing.length === 0) return '';
+  const failures = tolerated > 1 ? `${tolerated} further failures of seed nodes` : `${tolerated || 'no'} further failure of a seed node`;
+  return (missing.length > 0 ? ` Missing seed nodes: ${missing.join(', ')}.` : '') + (tolerated < 0 ? ' No Raft leader can be reached, so failover is out of order.' : ` The cluster survives ${failures}.`);
+}
+
 /** @param {Cluster} cluster */
 function map({ partitions, nodes }) {
   const storages = [...new Set(partitions.map(one => one.storage ?? '?'))].sort();
@@ -127,7 +134,7 @@ export const cluster = () => ({
     const storages = [...ofFindings(seen.findings ?? []), ...ofStorages(seen.storage_notices)].map(problem => problemView({ ...problem, link: '' }));
     return html`
       <div class="head"><div><h1>${count(seen.nodes.length, 'node')} ${seen.nodes.length === 1 ? 'serves' : 'serve'} ${served === all.length ? `all ${number(all.length)}` : `${number(served)} of ${number(all.length)}`} partitions</h1>
-        <p>${served === all.length ? 'Every node accepts every call.' : 'A failover takes a few seconds. If it lasts longer, the cause is shown below.'}</p></div></div>
+        <p>${served === all.length ? 'Every node accepts every call.' : 'A failover takes a few seconds. If it lasts longer, the cause is shown below.'}${outlook(seen)}</p></div></div>
       ${said.length + storages.length > 0 ? html`<ul class="problems">${storages}${said.map(([kind, text]) => html`<li class=${kind}><div><h2>${seen.node} says</h2><p>${text}</p></div></li>`)}</ul>` : nothing}
       <table class="fold">
         <thead><tr><th class="w10">Node</th><th class="w10">State</th><th>Address</th><th class="w6 late">Version</th><th class="n w5">Partitions</th><th class="n w5"><span class="hidden">Action</span></th></tr></thead>

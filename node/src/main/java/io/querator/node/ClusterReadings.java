@@ -1,17 +1,21 @@
 package io.querator.node;
 
 import io.querator.cluster.Failover;
+import io.querator.cluster.NodeId;
 import io.querator.cluster.Ownership;
 import io.querator.cluster.OwnershipView;
 import io.querator.cluster.member.ClusterMember;
 import io.querator.node.metric.FailoverMeasures;
 import io.querator.node.metric.NodeMetrics;
+import io.querator.service.NodeService;
+import io.querator.service.stats.SeedStatus;
 import java.util.HashSet;
 import java.util.Locale;
+import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.atomic.AtomicLong;
-import java.util.function.LongSupplier;
 import java.util.function.Supplier;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /// Exports cluster metrics from one member's view. Views are delivered by one thread at a time.
@@ -32,9 +36,8 @@ final class ClusterReadings {
   }
 
   /// Registers the metrics.
-  ///
-  /// @param unserved counts the partitions that are not served
-  static void show(NodeMetrics metrics, ClusterMember member, LongSupplier unserved) {
+  static void show(NodeMetrics metrics, NodeService service) {
+    ClusterMember member = service.member();
     Supplier<OwnershipView> view = member::view;
     metrics.gauge("cluster_nodes", "Nodes that are alive.", () -> view.get().members().size());
     metrics.gauge(
@@ -47,7 +50,8 @@ final class ClusterReadings {
         "cluster_partitions_not_serving",
         "Partitions that have no owner, or are failing or unreachable. Take the maximum"
             + " over nodes.",
-        unserved::getAsLong);
+        service::unservedPartitions);
+    showSeeds(metrics, service::seeds);
     metrics.gauge(
         "cluster_renewal_age_seconds",
         "Time since the Raft leader last received a heartbeat from this node.",
@@ -66,6 +70,24 @@ final class ClusterReadings {
     metrics.deprecatedGauge("cluster_renewals_late", member::lateRenewals);
     metrics.deprecatedGauge("cluster_terms", member::terms);
     member.onChange(readings::see);
+  }
+
+  private static void showSeeds(NodeMetrics metrics, Supplier<SeedStatus> status) {
+    metrics.gauge(
+        "cluster_seed_failures_tolerated",
+        "How many more seed nodes can fail without stopping failover, or -1 if this node reaches"
+            + " no leader.",
+        () -> status.get().failuresTolerated());
+    metrics.gauges(
+        "cluster_seed_missing",
+        "1 if the seed node is down or cut off, and otherwise 0.",
+        "seed",
+        () -> missing(status.get()));
+  }
+
+  private static Map<String, Integer> missing(SeedStatus status) {
+    return status.seeds().stream()
+        .collect(Collectors.toMap(NodeId::value, seed -> status.missing().contains(seed) ? 1 : 0));
   }
 
   private static Stream<Ownership> owned(ClusterMember member) {

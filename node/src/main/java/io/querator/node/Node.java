@@ -493,7 +493,7 @@ public final class Node implements AutoCloseable {
     health.noteAll(opened::storageWarnings);
     health.explain(opened::storageFailures);
     ClusterMember member = opened.member();
-    ClusterReadings.show(metrics, member, opened::unservedPartitions);
+    ClusterReadings.show(metrics, opened);
     member.onChange(view -> {
       state.draining(view.draining().contains(member.node()));
       state.allDraining(state.isDraining() && view.draining().size() == view.members().size());

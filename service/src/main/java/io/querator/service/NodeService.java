@@ -56,6 +56,7 @@ import io.querator.service.stats.ClusterStats;
 import io.querator.service.stats.DamageFindings;
 import io.querator.service.stats.Findings;
 import io.querator.service.stats.RecentWork;
+import io.querator.service.stats.SeedStatus;
 import io.querator.service.stats.SlowStorages;
 import io.querator.service.stats.StorageHeartbeats;
 import io.querator.service.stats.StorageTrouble;
@@ -332,6 +333,11 @@ public final class NodeService implements AutoCloseable {
   /// See [ClusterFindings#all].
   public List<ClusterFindings.Reported> clusterFindings() {
     return clusterFindings.all();
+  }
+
+  /// See [ClusterFindings#seeds].
+  public SeedStatus seeds() {
+    return clusterFindings.seeds();
   }
 
   /// Returns the problems that this node currently has with its storages.

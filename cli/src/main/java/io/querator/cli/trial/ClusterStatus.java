@@ -74,7 +74,12 @@ public final class ClusterStatus {
   }
 
   private List<String> parts() {
-    List<String> parts = new ArrayList<>(List.of(nodes(), queues()));
+    List<String> parts = new ArrayList<>(List.of(nodes()));
+    // Older nodes do not list the seeds, and a healthy single seed has nothing to report.
+    if (page.path("seeds").size() > 1 || !page.path("missing_seeds").isEmpty()) {
+      parts.add(seeds());
+    }
+    parts.add(queues());
     page.path("missing_partitions")
         .properties()
         .forEach(problem ->
@@ -100,6 +105,23 @@ public final class ClusterStatus {
           node.path("api").asText());
     }
     return table.text();
+  }
+
+  private String seeds() {
+    String missing =
+        page.path("missing_seeds")
+            .valueStream()
+            .map(JsonNode::asText)
+            .collect(Collectors.joining(", "));
+    int tolerated = page.path("seed_failures_tolerated").asInt();
+    String outlook =
+        switch (tolerated) {
+          case -1 -> "No Raft leader can be reached, so failover is out of order.";
+          case 0 -> "The cluster survives no further failure of a seed node.";
+          case 1 -> "The cluster survives 1 further failure of a seed node.";
+          default -> "The cluster survives %d further failures of seed nodes.".formatted(tolerated);
+        };
+    return missing.isEmpty() ? outlook : "Missing seed nodes: " + missing + ". " + outlook;
   }
 
   private String queues() {

@@ -77,7 +77,7 @@ final class Diagnosis {
   static List<Finding> ofCluster(JsonNode page, String version) {
     List<String> problems = new ArrayList<>();
     if (!page.hasNonNull("leader")) {
-      problems.add("no node leads");
+      problems.add("no node leads (failover is out of order)");
     }
     page.path("nodes")
         .forEach(node -> {
@@ -92,10 +92,7 @@ final class Diagnosis {
     Set<String> versions = new TreeSet<>(page.path("nodes").findValuesAsText("version"));
     return List.of(
         problems.isEmpty()
-            ? new Finding(
-                "cluster",
-                Severity.OK,
-                Words.count(page.path("nodes").size(), "node") + ", every partition is served")
+            ? serving(page)
             : new Finding(
                 "cluster",
                 Severity.CRITICAL,
@@ -106,6 +103,13 @@ final class Diagnosis {
                 "versions",
                 Severity.WARNING,
                 version + " here, " + String.join(" and ", versions) + " on the nodes"));
+  }
+
+  private static Finding serving(JsonNode page) {
+    String text = Words.count(page.path("nodes").size(), "node") + ", every partition is served";
+    return page.path("findings").findValuesAsText("kind").contains("seed_missing")
+        ? new Finding("cluster", Severity.WARNING, text + ", but not all seed nodes are present")
+        : new Finding("cluster", Severity.OK, text);
   }
 
   /// Counts the partitions that have no owner, or that fail although they have one.

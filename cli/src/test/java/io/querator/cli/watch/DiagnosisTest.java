@@ -67,7 +67,7 @@ final class DiagnosisTest {
             new Finding(
                 "cluster",
                 Severity.CRITICAL,
-                "no node leads, b does not reach the database, 1 partition not served; see querator cluster status"),
+                "no node leads (failover is out of order), b does not reach the database, 1 partition not served; see querator cluster status"),
             new Finding("versions", Severity.WARNING, "2 here, 1 and 2 on the nodes"));
   }
 }

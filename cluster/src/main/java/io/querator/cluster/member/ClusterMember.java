@@ -339,6 +339,11 @@ public final class ClusterMember implements AutoCloseable {
     return renewals.leader();
   }
 
+  /// Returns the configured Raft voters. A standalone node is its own only voter.
+  public Set<NodeId> seeds() {
+    return settings.seeds();
+  }
+
   /// Whether a node is a Raft voter, which replicates the table.
   public boolean isSeed(NodeId node) {
     return settings.seeds().contains(node);

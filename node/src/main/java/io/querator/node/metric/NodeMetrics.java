@@ -34,6 +34,7 @@ import java.util.Map;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.DoubleSupplier;
 import java.util.function.LongSupplier;
+import java.util.function.Supplier;
 import java.util.function.ToDoubleFunction;
 
 /// All metrics of a node. Safe for use by many threads.
@@ -155,6 +156,19 @@ public final class NodeMetrics implements AutoCloseable {
         .description(help)
         .strongReference(true)
         .register(meters);
+  }
+
+  /// Registers a gauge with one label, which is read at each scrape.
+  ///
+  /// @param values returns the gauge's values by the label's value
+  public void gauges(
+      String name, String help, String label, Supplier<Map<String, Integer>> values) {
+    GaugeWithCallback.builder()
+        .name(name)
+        .help(help)
+        .labelNames(label)
+        .callback(gauge -> values.get().forEach((key, value) -> gauge.call(value, key)))
+        .register(prometheus);
   }
 
   /// Registers a counter that is read at each scrape.

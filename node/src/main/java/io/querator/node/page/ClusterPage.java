@@ -15,6 +15,7 @@ import io.querator.service.NodeService;
 import io.querator.service.Queues;
 import io.querator.service.ServedQueue;
 import io.querator.service.stats.Finding;
+import io.querator.service.stats.SeedStatus;
 import io.querator.storage.PartitionKey;
 import java.util.HashMap;
 import java.util.List;
@@ -51,6 +52,10 @@ public final class ClusterPage {
             .put(
                 "feature_level",
                 view.members().stream().mapToInt(Member::featureLevel).min().orElse(0));
+    SeedStatus seeds = service.seeds();
+    seeds.seeds().stream().map(NodeId::value).forEach(page.putArray("seeds")::add);
+    seeds.missing().stream().map(NodeId::value).forEach(page.putArray("missing_seeds")::add);
+    page.put("seed_failures_tolerated", seeds.failuresTolerated());
     ObjectNode problems = page.putObject("missing_partitions");
     service.missing().problems().forEach(problems::put);
     page.putPOJO("health", health);

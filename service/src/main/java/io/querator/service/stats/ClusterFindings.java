@@ -1,6 +1,8 @@
 package io.querator.service.stats;
 
+import io.querator.cluster.Member;
 import io.querator.cluster.NodeId;
+import io.querator.cluster.member.ClusterMember;
 import io.querator.service.NodeService;
 import io.querator.service.ServedQueue;
 import io.querator.service.ServiceThread;
@@ -15,9 +17,10 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /// Watches this node's partitions and storages, and combines its [Findings] with those of the other
-/// nodes. Any thread may call [#all], and the rest runs on the [ServiceThread].
+/// nodes. Any thread may call [#all] and [#seeds], and the rest runs on the [ServiceThread].
 ///
 /// Everything is collected in the background, so that `doctor`, metrics and lease requests get
 /// their answer from memory, even while a database or a node hangs. The regular question to each
@@ -32,6 +35,7 @@ public final class ClusterFindings {
   private final ServiceThread thread;
   private final Storages storages;
   private final PeerFindings peers;
+  private final MissingSeeds missingSeeds = new MissingSeeds();
 
   /// Since when each partition has failed every check, by [System#nanoTime].
   private Map<PartitionSlot, Long> failingSince = Map.of();
@@ -70,14 +74,24 @@ public final class ClusterFindings {
   /// seconds old. If several nodes report an unserved partition, only the best explanation is kept.
   public List<Reported> all() {
     List<Reported> all = new ArrayList<>();
-    service
-        .findings()
-        .current()
+    // Every node sees the same members, so findings about them are not sent to other nodes.
+    Stream.of(service.findings().current(), missingSeeds.findings())
+        .flatMap(List::stream)
         .forEach(one -> all.add(new Reported(service.member().node(), one)));
     peers
         .byNode()
         .forEach((node, findings) -> findings.forEach(one -> all.add(new Reported(node, one))));
     return merged(all);
+  }
+
+  /// Returns the current state of the seed nodes.
+  public SeedStatus seeds() {
+    ClusterMember member = service.member();
+    return SeedStatus.of(
+        member.seeds(),
+        member.view().members().stream().map(Member::id).collect(Collectors.toSet()),
+        member.leader().orElse(null),
+        node -> node.equals(member.node()) || peers.answers(node));
   }
 
   static List<Reported> merged(List<Reported> all) {
@@ -134,6 +148,7 @@ public final class ClusterFindings {
     }
     failingSince = stillFailing;
     partitions = found;
+    missingSeeds.see(seeds(), now);
     peers.refresh();
   }
 

@@ -51,6 +51,11 @@ final class PeerFindings {
     return Map.copyOf(findings);
   }
 
+  /// Whether a node is a member that has answered the last message.
+  boolean answers(NodeId node) {
+    return findings.containsKey(node);
+  }
+
   /// Returns why the last message to a node failed, or null if it did not.
   @Nullable String error(NodeId node) {
     return errors.get(node);

@@ -82,6 +82,10 @@ final class InProcessCluster implements AutoCloseable {
         .until(() -> node.port() > 0);
   }
 
+  URI uri(String name) {
+    return uri(running(name).node());
+  }
+
   private static URI uri(Node node) {
     return URI.create("http://127.0.0.1:" + node.port());
   }
@@ -123,9 +127,14 @@ final class InProcessCluster implements AutoCloseable {
 
   /// Returns the exit status of `querator doctor`, a colon, and its output.
   String doctor(String name) {
+    return run(name, "doctor", "-o", "json", "--timeout", "1s");
+  }
+
+  /// Runs a command against a node, and returns its exit status, a colon, and its output.
+  String run(String name, String... arguments) {
     ByteArrayOutputStream out = new ByteArrayOutputStream();
     Map<String, String> environment =
-        Map.of("QUERATOR_ENDPOINT", uri(running(name).node()).toString(), "HOME", data.toString());
+        Map.of("QUERATOR_ENDPOINT", uri(name).toString(), "HOME", data.toString());
     Shell shell =
         new Shell(
             environment,
@@ -135,8 +144,7 @@ final class InProcessCluster implements AutoCloseable {
             false,
             CompletableFuture::new,
             _ -> {});
-    int status =
-        new Tools(shell, () -> "1.2.3").run(List.of("doctor", "-o", "json", "--timeout", "1s"));
+    int status = new Tools(shell, () -> "1.2.3").run(List.of(arguments));
     return status + ":" + out.toString(StandardCharsets.UTF_8);
   }
 

@@ -1,0 +1,78 @@
+package io.querator.service.stats;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.querator.cluster.NodeId;
+import java.util.Set;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+final class MissingSeedsTest {
+  private static final long GRACE = MissingSeeds.GRACE.toNanos();
+
+  private final MissingSeeds missing = new MissingSeeds();
+
+  private static Set<NodeId> nodes(String names) {
+    return Stream.of(names.split(" ")).map(NodeId::new).collect(Collectors.toSet());
+  }
+
+  private static SeedStatus ledByA(String seeds, String members) {
+    return SeedStatus.of(nodes(seeds), nodes(members), new NodeId("a"), _ -> true);
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "a, a, 0",
+    "a b, a b, 0",
+    "a b c, a b c, 1",
+    "a b c, a b x y, 0",
+    "a b c, a, 0",
+    "a b c d, a b c d, 1",
+    "a b c d e, a b c d e, 2",
+    "a b c d e, a b c d, 1"
+  })
+  void countsTheFailuresThatLeaveAMajority(String seeds, String members, int tolerated) {
+    assertThat(ledByA(seeds, members).failuresTolerated()).isEqualTo(tolerated);
+  }
+
+  @Test
+  void namesASeedOnlyWhileItHasBeenMissingForLongerThanARestart() {
+    missing.see(ledByA("a b c d e", "a b c d"), 0);
+    missing.see(ledByA("a b c d e", "a b c d"), GRACE - 1);
+    assertThat(missing.findings()).isEmpty();
+
+    missing.see(ledByA("a b c d e", "a b c d"), GRACE);
+    assertThat(missing.findings())
+        .extracting(Finding::cause)
+        .containsExactly(
+            "Seed node e is missing. The cluster survives 1 further failure of a seed node.");
+
+    missing.see(ledByA("a b c d e", "a b c d e"), GRACE + 1);
+    assertThat(missing.findings()).isEmpty();
+  }
+
+  @Test
+  void isQuietDuringARollingRestart() {
+    missing.see(ledByA("a b c", "a b"), 0);
+    missing.see(ledByA("a b c", "a c"), GRACE - 1);
+    missing.see(ledByA("a b c", "a c"), GRACE + 1);
+
+    assertThat(missing.findings()).isEmpty();
+  }
+
+  @Test
+  void doesNotTrustTheTableWithoutALeader() {
+    SeedStatus alone = SeedStatus.of(nodes("a b c"), nodes("a b c"), null, nodes("a")::contains);
+
+    missing.see(alone, 0);
+    missing.see(alone, GRACE);
+
+    assertThat(missing.findings())
+        .extracting(Finding::cause)
+        .containsExactly(
+            "Seed nodes b, c are missing. No Raft leader can be reached, so failover is out of order.");
+  }
+}
