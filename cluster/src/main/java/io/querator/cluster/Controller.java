@@ -58,6 +58,11 @@ public final class Controller {
   private final Map<NodeId, Renewal> heard = new LinkedHashMap<>();
   private final Map<UUID, Integer> refusals = new HashMap<>();
   private final Map<NodeId, Long> heardAt = new HashMap<>();
+
+  /// When each silent node last said that it is sending heartbeats.
+  private final Map<NodeId, Long> sendingAt = new HashMap<>();
+
+  private Set<NodeId> seeds = Set.of();
   private final ReleaseWait releaseWait = new ReleaseWait();
   private StartWait startWait = new StartWait(Set.of());
   private final long beganAt;
@@ -83,8 +88,10 @@ public final class Controller {
     tickedAt = nowNanos;
   }
 
-  /// Names the nodes that should join together after a restart of the cluster; see [StartWait].
+  /// Names the seed nodes, which should join together after a restart of the cluster; see
+  /// [StartWait].
   public void expect(Set<NodeId> seeds) {
+    this.seeds = Set.copyOf(seeds);
     startWait = new StartWait(seeds);
   }
 
@@ -108,6 +115,7 @@ public final class Controller {
     refusals.remove(renewal.incarnation());
     heard.put(renewal.node(), renewal);
     heardAt.put(renewal.node(), nowNanos);
+    sendingAt.remove(renewal.node());
     routine &= resting != null && renewal.isKnownTo(resting);
     if (!renewal.reports().isEmpty()) {
       newsAt = Math.min(newsAt, nowNanos);
@@ -123,6 +131,23 @@ public final class Controller {
   /// means that a node has died, so a new leader checks the nodes' ports without waiting.
   public boolean isSilent(NodeId node, long nowNanos) {
     return !heardAt.containsKey(node) || nowNanos - heardAt(node) >= SILENCE_NANOS;
+  }
+
+  /// Records that a silent node has answered a call, and has said that it is sending heartbeats.
+  public void sends(NodeId node, long nowNanos) {
+    if (seeds.contains(node) && isSilent(node, nowNanos)) {
+      sendingAt.put(node, nowNanos);
+    }
+  }
+
+  /// Whether most seed nodes are sending heartbeats that do not arrive. Then this leader cannot be
+  /// called, and must not evict the healthy nodes before its self-check makes it step down.
+  private boolean missesHeartbeats(long nowNanos) {
+    long missed =
+        sendingAt.values().stream()
+            .filter(at -> nowNanos - at < leaseMillis * NANOS_PER_MILLI)
+            .count();
+    return missed > seeds.size() / 2;
   }
 
   private boolean isOverdue(NodeId node, long nowNanos) {
@@ -164,7 +189,8 @@ public final class Controller {
       long millis = fastForwards() ? OwnershipTable.ELAPSED_MAX_MILLIS : advance;
       return new Tick(id, millis, leaseMillis, List.of());
     }
-    Tick tick = new Tick(id, advance, leaseMillis, List.copyOf(heard.values()));
+    long millis = missesHeartbeats(nowNanos) ? 0 : advance;
+    Tick tick = new Tick(id, millis, leaseMillis, List.copyOf(heard.values()));
     heard.clear();
     routine = true;
     return tick;

@@ -10,6 +10,7 @@ import io.querator.cluster.Renewal.Fate;
 import io.querator.cluster.Renewal.Report;
 import io.querator.storage.PartitionKey;
 import java.util.List;
+import java.util.Set;
 import java.util.UUID;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
@@ -40,6 +41,23 @@ class ControllerTest {
     assertThat(controller.tick(Controller.TICK_NANOS))
         .isEqualTo(new Tick(ID, 200, 1_500, List.of(renewal())));
     assertThat(controller.tick(Controller.TICK_NANOS)).isEqualTo(new Tick(ID, 0, 1_500, List.of()));
+  }
+
+  @Test
+  void stopsTheClockWhileTheHeartbeatsOfMostSeedsDoNotArrive() {
+    NodeId b = new NodeId("b");
+    NodeId c = new NodeId("c");
+    controller.expect(Set.of(NODE, b, c));
+
+    controller.sends(b, 0);
+    controller.sends(new NodeId("no-seed"), 0);
+    assertThat(controller.tick(200 * MILLI).elapsedMillis()).isEqualTo(200);
+    controller.sends(c, 200 * MILLI);
+    assertThat(controller.tick(400 * MILLI).elapsedMillis()).isZero();
+
+    assertThat(controller.tick(1_500 * MILLI).elapsedMillis())
+        .as("after b has stopped answering")
+        .isPositive();
   }
 
   @Test

@@ -16,6 +16,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.LongSupplier;
@@ -37,6 +38,8 @@ final class Appends extends RaftServerCommunicator {
 
   /// Where each seed's log ended when it last answered.
   private final Map<MemberId, Long> ends = new ConcurrentHashMap<>();
+
+  private final AtomicLong leadersCommitIndex = new AtomicLong();
 
   private volatile Function<AppendRequest, CompletableFuture<AppendResponse>> appendHandler =
       _ -> CompletableFuture.failedFuture(new ConnectException("this seed is starting"));
@@ -88,7 +91,15 @@ final class Appends extends RaftServerCommunicator {
   public void registerAppendHandler(
       Function<AppendRequest, CompletableFuture<AppendResponse>> handler) {
     appendHandler = handler;
-    super.registerAppendHandler(request -> handler.apply(compared(request)));
+    super.registerAppendHandler(request -> {
+      leadersCommitIndex.set(request.commitIndex());
+      return handler.apply(compared(request));
+    });
+  }
+
+  /// Returns the commit index that a leader has last sent since the previous call, or else 0.
+  long takeLeadersCommitIndex() {
+    return leadersCommitIndex.getAndSet(0);
   }
 
   @Override

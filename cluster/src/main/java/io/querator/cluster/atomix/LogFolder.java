@@ -1,17 +1,33 @@
 package io.querator.cluster.atomix;
 
+import static java.nio.file.StandardOpenOption.CREATE;
+import static java.nio.file.StandardOpenOption.TRUNCATE_EXISTING;
+import static java.nio.file.StandardOpenOption.WRITE;
+import static java.util.Comparator.comparingInt;
+
+import io.atomix.protocols.raft.cluster.RaftMember;
 import io.atomix.protocols.raft.storage.RaftStorage;
+import io.atomix.protocols.raft.storage.system.MetaStore;
 import io.atomix.storage.StorageLevel;
 import io.atomix.storage.journal.JournalSegmentDescriptor;
+import io.querator.cluster.NodeId;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.RandomAccessFile;
 import java.io.UncheckedIOException;
+import java.nio.ByteBuffer;
+import java.nio.channels.Channels;
+import java.nio.channels.FileChannel;
+import java.nio.file.FileSystemException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Arrays;
+import java.util.Collection;
 import java.util.List;
+import java.util.Optional;
+import java.util.Set;
 import java.util.function.IntPredicate;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /// The files of a seed node's Raft log.
@@ -37,6 +53,13 @@ record LogFolder(Path path, int fileBytes) {
   /// Atomix refuses to begin a file unless the disk has room for three.
   private static final int FREE_FILES_MIN = 4;
 
+  /// A folder counts as writable if it has room for this many bytes.
+  private static final int PROBE_BYTES = 256 << 10;
+
+  private static final String LOG_ID = NAME + ".id";
+  private static final String VOTERS = NAME + ".conf";
+  private static final String ASIDE = "previous";
+
   /// Prepares the files for Atomix, and returns its settings.
   ///
   /// @param endsFile see [LogEntries#namespace]
@@ -44,7 +67,7 @@ record LogFolder(Path path, int fileBytes) {
   RaftStorage open(IntPredicate endsFile) {
     try {
       Files.createDirectories(path);
-      for (Path file : files()) {
+      for (Path file : files(path)) {
         if (file.toString().endsWith(".log")) {
           prepare(file);
         }
@@ -67,8 +90,8 @@ record LogFolder(Path path, int fileBytes) {
     return Math.min(ENTRY_BYTES_MAX, fileBytes / 2);
   }
 
-  private List<Path> files() throws IOException {
-    try (Stream<Path> files = Files.list(path)) {
+  private static List<Path> files(Path folder) throws IOException {
+    try (Stream<Path> files = Files.list(folder)) {
       return files.filter(file -> file.getFileName().toString().contains(NAME)).sorted().toList();
     }
   }
@@ -92,6 +115,84 @@ record LogFolder(Path path, int fileBytes) {
     try (InputStream in = Files.newInputStream(file)) {
       byte[] head = in.readNBytes(JournalSegmentDescriptor.BYTES + Integer.BYTES);
       return Arrays.equals(head, new byte[head.length]);
+    }
+  }
+
+  /// Returns the seed nodes that Atomix has stored, which it prefers to the configured ones.
+  Optional<Set<NodeId>> storedVoters() {
+    try (MetaStore meta = open(_ -> false).openMetaStore()) {
+      return Optional.ofNullable(meta.loadConfiguration()).map(stored -> names(stored.members()));
+    }
+  }
+
+  static Set<NodeId> names(Collection<RaftMember> voters) {
+    return voters.stream().map(one -> new NodeId(one.memberId().id())).collect(Collectors.toSet());
+  }
+
+  /// Returns the id of the log, or [GroupMark#NO_LOG] if none was stored completely.
+  long logId() {
+    Path file = path.resolve(LOG_ID);
+    try {
+      byte[] bytes = Files.exists(file) ? Files.readAllBytes(file) : new byte[0];
+      return bytes.length == Long.BYTES ? ByteBuffer.wrap(bytes).getLong() : GroupMark.NO_LOG;
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
+  }
+
+  void storeLogId(long id) {
+    try {
+      write(path.resolve(LOG_ID), ByteBuffer.allocate(Long.BYTES).putLong(id).array());
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
+  }
+
+  /// Moves all files into a subfolder, where they replace those that were set aside before.
+  void setAside() {
+    Path aside = path.resolve(ASIDE);
+    try {
+      Files.createDirectories(aside);
+      for (Path file : files(aside)) {
+        Files.delete(file);
+      }
+      // What shows that the log is foreign goes last, so that an interrupted move is repeated.
+      List<Path> last = List.of(path.resolve(VOTERS), path.resolve(LOG_ID));
+      for (Path file : files(path).stream().sorted(comparingInt(last::indexOf)).toList()) {
+        Files.move(file, aside.resolve(file.getFileName()));
+      }
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
+  }
+
+  /// Writes nothing unless the file system reports that it is nearly full. The report alone is no
+  /// proof, because it leaves out the space that is reserved for root.
+  boolean isFull() {
+    return path.toFile().getUsableSpace() < PROBE_BYTES / 2 && writeError().isPresent();
+  }
+
+  /// Writes a file and deletes it again.
+  Optional<String> writeError() {
+    Path probe = path.resolve("probe");
+    try {
+      try {
+        Files.createDirectories(path);
+        write(probe, new byte[PROBE_BYTES]);
+      } finally {
+        Files.deleteIfExists(probe);
+      }
+      return Optional.empty();
+    } catch (IOException e) {
+      return Optional.of(
+          e instanceof FileSystemException ? e.toString() : String.valueOf(e.getMessage()));
+    }
+  }
+
+  private static void write(Path file, byte[] bytes) throws IOException {
+    try (FileChannel channel = FileChannel.open(file, CREATE, WRITE, TRUNCATE_EXISTING)) {
+      Channels.newOutputStream(channel).write(bytes);
+      channel.force(true);
     }
   }
 

@@ -1,164 +1,68 @@
 package io.querator.cluster.atomix;
 
-import io.atomix.cluster.MemberId;
-import io.atomix.primitive.PrimitiveState;
-import io.atomix.primitive.PrimitiveType;
-import io.atomix.primitive.PrimitiveTypeRegistry;
-import io.atomix.primitive.Recovery;
-import io.atomix.primitive.operation.PrimitiveOperation;
-import io.atomix.primitive.partition.PartitionId;
-import io.atomix.primitive.service.ServiceConfig;
-import io.atomix.primitive.session.SessionClient;
-import io.atomix.protocols.raft.RaftClient;
-import io.atomix.protocols.raft.RaftServer;
-import io.atomix.protocols.raft.cluster.impl.RaftClusterContext;
-import io.atomix.protocols.raft.cluster.impl.RaftMemberContext;
-import io.atomix.protocols.raft.impl.RaftContext;
-import io.atomix.protocols.raft.partition.impl.RaftClientCommunicator;
-import io.atomix.protocols.raft.partition.impl.RaftNamespaces;
-import io.atomix.protocols.raft.session.CommunicationStrategy;
-import io.atomix.protocols.raft.storage.log.RaftLog;
-import io.atomix.utils.serializer.Serializer;
-import io.querator.cluster.CommandCodec;
 import io.querator.cluster.NodeId;
 import io.querator.cluster.OwnershipCommand;
 import io.querator.cluster.OwnershipTable;
 import io.querator.cluster.OwnershipView;
 import io.querator.cluster.link.ControlPlane;
-import io.querator.cluster.link.PeerException;
 import io.querator.cluster.link.PeerLink;
-import io.querator.storage.alarm.Sleep;
 import java.net.ConnectException;
 import java.time.Duration;
-import java.util.Collection;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionException;
-import java.util.concurrent.ExecutorService;
-import java.util.concurrent.Executors;
-import java.util.concurrent.RejectedExecutionException;
+import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
-import java.util.stream.Collectors;
-import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /// This seed node's part in the Raft group. It replicates the ownership table, and submits commands
 /// while it is the leader. Thread-safe.
 ///
-/// The leader submits commands through a session with its own server only, because a session with
-/// another server blocks for seconds when that server hangs.
+/// A [RaftReplica] does the work, and a [ReplicaSupervisor] replaces it when its log cannot be
+/// written or belongs to another group. While there is no replica, the other seed nodes consider
+/// this one down.
 public final class RaftGroup implements AutoCloseable {
   /// The prefix of the subjects of all Raft messages.
   public static final String SUBJECTS = RaftMessages.PREFIX;
 
-  private static final String NAME = LogFolder.NAME;
-
-  /// The messages that seeds exchange, as named by `RaftMessageContext`. All others are local.
-  private static final List<String> MESSAGES =
-      List.of(
-          "heartbeat",
-          "open",
-          "close",
-          "keep-alive",
-          "query",
-          "command",
-          "metadata",
-          "join",
-          "leave",
-          "configure",
-          "reconfigure",
-          "install",
-          "transfer",
-          "poll",
-          "vote",
-          "append");
-
-  private static final Duration STOP_TIMEOUT = Duration.ofSeconds(10);
-  private static final Duration SESSION_TIMEOUT_MIN = Duration.ofMillis(250);
-
-  /// Longer than the slowest election.
-  private static final Duration SESSION_TIMEOUT_MAX = Duration.ofSeconds(10);
-
-  /// Opening a session with the local server normally takes milliseconds.
-  private static final Duration CONNECT_TIMEOUT = Duration.ofSeconds(2);
-
-  private static final Duration CLOSE_TIMEOUT = Duration.ofSeconds(1);
-
-  /// The initial delay between attempts to open a session. The server refuses sessions while it
-  /// replays a long log after a start.
-  private static final long SESSION_PAUSE_NANOS = TimeUnit.MILLISECONDS.toNanos(20);
-
-  private static final long SESSION_PAUSE_MAX_NANOS = TimeUnit.MILLISECONDS.toNanos(160);
-
-  /// Atomix compacts a file no sooner than ten seconds after the log has moved on to the next one.
-  private static final Duration TIDY_INTERVAL = Duration.ofSeconds(1);
-
+  private static final Duration CHECK_INTERVAL = Duration.ofSeconds(1);
   private static final Logger log = LoggerFactory.getLogger(RaftGroup.class);
 
-  private final RaftSettings settings;
-  private final Runnable elected;
-  private final OwnershipService.Type type;
-  private final RaftMessages messages;
-  private final LogFolder folder;
-  private final RaftServer server;
-  private final RaftContext context;
-  private final LogReaders readers;
-
-  /// Opens and closes sessions one at a time, because Raft's own threads must not block.
-  private final ExecutorService sessions =
-      Executors.newSingleThreadExecutor(ControlPlane.threads("raft-session"));
-
-  private final Polls polls;
+  private final GroupFilter filter;
+  private final ReplicaSupervisor supervisor;
+  private final CountDownLatch closed = new CountDownLatch(1);
   private volatile BooleanSupplier mayLead = () -> true;
-  private volatile boolean started;
   private volatile OwnershipView view = new OwnershipTable().view();
   private volatile boolean atRest;
-  private volatile @Nullable Leadership leadership;
-  private volatile boolean closed;
-
-  /// A session with our own server, while it leads.
-  private record Leadership(RaftClient client, SessionClient session) {
-    /// Waits until the client has unregistered its message handlers. Otherwise it could unregister
-    /// those of the next session.
-    void close() {
-      ended(session.close().handle((_, _) -> true).thenCompose(_ -> client.close()));
-    }
-  }
-
-  private static void ended(CompletableFuture<?> closing) {
-    closing
-        .<@Nullable Object>handle((_, _) -> null)
-        .completeOnTimeout(null, CLOSE_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS)
-        .join();
-  }
 
   /// Creates a seed that refuses all messages until [#start] is called.
   ///
   /// @param follower called on Raft's thread with each state of the table, including replayed
   ///   states after a start. It must return quickly
   /// @param elected called each time that [#leads] becomes true. It must return quickly
+  /// @throws RuntimeException if the log cannot be opened
   public RaftGroup(
       RaftSettings settings, PeerLink link, Consumer<OwnershipView> follower, Runnable elected) {
-    this.settings = settings;
-    this.elected = elected;
-    polls = new Polls(settings.electionTimeout(), System::nanoTime);
-    messages = new RaftMessages(settings.node(), silentUnlessFit(link));
-    type =
-        new OwnershipService.Type(table -> {
-          OwnershipView latest = table.view();
-          view = latest;
-          atRest = table.isAtRest();
-          follower.accept(latest);
-        });
-    folder = new LogFolder(settings.directory(), settings.segmentBytes());
-    server = server();
-    context = ((RaftClusterContext) server.cluster()).getContext();
-    readers = new LogReaders(context.getLog());
+    LogFolder folder = new LogFolder(settings.directory(), settings.segmentBytes());
+    filter = new GroupFilter(settings, folder, link, this::isRaftLeader);
+    RaftReplica.Host host =
+        new RaftReplica.Host(
+            filter,
+            () -> mayLead.getAsBoolean(),
+            table -> {
+              OwnershipView latest = table.view();
+              view = latest;
+              atRest = table.isAtRest();
+              follower.accept(latest);
+            },
+            elected);
+    supervisor =
+        new ReplicaSupervisor(
+            settings, folder, filter, () -> new RaftReplica(settings, folder, host));
   }
 
   /// While `condition` is false, this seed sends no requests to other seeds. It therefore wins no
@@ -167,23 +71,11 @@ public final class RaftGroup implements AutoCloseable {
   /// @param condition must return quickly
   public void leadOnlyIf(BooleanSupplier condition) {
     mayLead = condition;
-    polls.sendOnlyIf(condition);
-  }
-
-  private PeerLink silentUnlessFit(PeerLink link) {
-    return (to, subject, message, timeout) -> {
-      if (!mayLead.getAsBoolean()) {
-        throw new PeerException(PeerException.Kind.NOT_EXECUTED, "this seed must not lead", null);
-      }
-      return link.call(to, subject, message, timeout);
-    };
   }
 
   /// All subjects of messages between seeds.
   public static Set<String> subjects() {
-    return MESSAGES.stream()
-        .map(message -> SUBJECTS + NAME + "-" + message)
-        .collect(Collectors.toSet());
+    return RaftReplica.subjects();
   }
 
   /// Joins the Raft group.
@@ -191,209 +83,53 @@ public final class RaftGroup implements AutoCloseable {
   /// @return a future that completes when the group has a leader and this seed has caught up, which
   ///   requires a majority of the seeds
   public CompletableFuture<?> start() {
-    context.getThreadContext().schedule(TIDY_INTERVAL, TIDY_INTERVAL, readers::closeAbandoned);
-    server.addRoleChangeListener(this::closeFollowersReaders);
-    server.addRoleChangeListener(role -> later(() -> changed(role)));
-    CompletableFuture<?> joined = server.bootstrap(seeds());
-    started = true;
+    CompletableFuture<?> joined = supervisor.start();
+    ControlPlane.start("raft-supervisor", this::supervise);
     return joined;
+  }
+
+  private void supervise() {
+    try {
+      while (!closed.await(CHECK_INTERVAL.toMillis(), TimeUnit.MILLISECONDS)) {
+        check();
+      }
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+    }
+  }
+
+  private void check() {
+    try {
+      supervisor.check();
+    } catch (RuntimeException e) {
+      log.atError().setCause(e).log("failed to check the Raft log");
+    }
   }
 
   /// Handles a message from another seed.
   ///
   /// @param subject must start with [#SUBJECTS]
   public CompletableFuture<byte[]> answer(NodeId from, String subject, byte[] message) {
-    if (!started) {
-      // A new seed has no configuration yet, and Atomix would throw instead of answering.
-      return CompletableFuture.failedFuture(new ConnectException("the seed has not started"));
+    RaftReplica replica = supervisor.running().orElse(null);
+    if (replica == null) {
+      return CompletableFuture.failedFuture(new ConnectException("the seed is not running"));
     }
-    forgive(from);
-    return messages.answer(subject.substring(SUBJECTS.length()), message);
-  }
-
-  /// Resets the backoff for a seed that has sent a message and is therefore up again. Atomix's
-  /// `LeaderAppender` contacts an unresponsive seed as rarely as once a minute.
-  private void forgive(NodeId from) {
-    RaftMemberContext member = state(member(from));
-    if (member != null && member.getFailureCount() > 0) {
-      member.resetFailureCount();
-    }
-  }
-
-  /// Returns the leader's replication state for another seed.
-  private @Nullable RaftMemberContext state(MemberId seed) {
-    return context.getCluster().getMemberState(seed);
-  }
-
-  /// Each new leader opens a log reader for each follower, and Atomix never closes them. See
-  /// [LogReaders] for what an open reader costs.
-  private void closeFollowersReaders(RaftServer.Role role) {
-    if (role != RaftServer.Role.LEADER) {
-      context.getCluster().getRemoteMemberStates().forEach(seed -> seed.getLogReader().close());
-    }
-  }
-
-  /// A file ends early only if it is the log's only file, because Atomix holds 16 MiB of heap for
-  /// each earlier file.
-  private boolean endsFile(int position) {
-    RaftLog stored = context.getLog();
-    return position > LogFolder.FILL_BYTES
-        && !stored.isCompactable(Long.MAX_VALUE)
-        && folder.hasRoomForNewFile();
-  }
-
-  /// Makes the leader resend its snapshot. Atomix sends it only once, so a seed that restarts with
-  /// an empty directory would apply the later entries to an empty table. A seed that still has the
-  /// snapshot skips it.
-  private void sendAllAgain(MemberId forgetful) {
-    RaftMemberContext member = state(forgetful);
-    if (member != null) {
-      member.setSnapshotIndex(0);
-    }
-  }
-
-  /// Prevents duplicate Raft heartbeats. Atomix repeats a heartbeat unless it was sent in a later
-  /// millisecond than it was due, which doubles nearly all of them. Only Raft queries need that,
-  /// and Querator makes none.
-  private void answered(MemberId seed, long sentAt) {
-    RaftMemberContext member = state(seed);
-    if (member != null) {
-      member.setHeartbeatTime(sentAt + 1);
-    }
+    replica.forgive(from);
+    return filter.answer(from, subject, message, own -> replica.answer(subject, own));
   }
 
   /// The seed that leads, as far as this one knows.
   public Optional<NodeId> leader() {
-    return Optional.ofNullable(server.cluster().getLeader())
-        .map(leader -> new NodeId(leader.memberId().id()));
+    return supervisor.running().flatMap(RaftReplica::leader);
   }
 
-  private long term() {
-    return server.cluster().getTerm();
-  }
-
-  private RaftServer server() {
-    List<MemberId> seeds = List.copyOf(seeds());
-    return RaftServer.builder(member(settings.node()))
-        .withName(NAME)
-        .withMembershipService(new FixedMembership(member(settings.node()), seeds))
-        .withProtocol(
-            new Appends(NAME, messages, polls, this::term, this::sendAllAgain, this::answered))
-        .withPrimitiveTypes(new OneType(type))
-        // The builder validates the timeout and the interval against each other's current value, so
-        // the timeout is raised first.
-        .withElectionTimeout(RaftSettings.ELECTION_TIMEOUT_MAX)
-        .withHeartbeatInterval(settings.heartbeatInterval())
-        .withElectionTimeout(settings.electionTimeout())
-        .withSessionTimeout(SESSION_TIMEOUT_MAX)
-        .withStorage(folder.open(this::endsFile))
-        .build();
-  }
-
-  private record OneType(PrimitiveType<?, ?, ?> type) implements PrimitiveTypeRegistry {
-    @Override
-    public Collection<PrimitiveType> getPrimitiveTypes() {
-      return List.of(type);
-    }
-
-    @Override
-    public PrimitiveType getPrimitiveType(String typeName) {
-      return type;
-    }
-  }
-
-  private Collection<MemberId> seeds() {
-    return settings.seeds().stream().map(RaftGroup::member).toList();
-  }
-
-  private static MemberId member(NodeId node) {
-    return MemberId.from(node.value());
-  }
-
-  /// Handles a change of role. Atomix notifies a new leader twice, and the repetition is ignored.
-  private void changed(RaftServer.Role role) {
-    if (role == RaftServer.Role.LEADER && leadership != null) {
-      return;
-    }
-    log.atInfo().addKeyValue("role", role).log("raft role changed");
-    follow(role);
-  }
-
-  private void follow(RaftServer.Role role) {
-    Leadership before = leadership;
-    leadership = null;
-    if (before != null) {
-      before.close();
-    }
-    long pause = SESSION_PAUSE_NANOS;
-    while (role == RaftServer.Role.LEADER && leadership == null && server.isLeader() && !closed) {
-      try {
-        leadership = lead();
-        elected.run();
-      } catch (CompletionException e) {
-        // A new leader refuses sessions until its first entry is committed.
-        log.atDebug().setCause(e).log("new Raft leader cannot open its session yet, retrying");
-        Sleep.forNanos(pause);
-        pause = Math.min(2 * pause, SESSION_PAUSE_MAX_NANOS);
-      }
-    }
-  }
-
-  private Leadership lead() {
-    MemberId own = member(settings.node());
-    RaftClient client =
-        RaftClient.builder(own)
-            .withMemberId(own)
-            .withPartitionId(PartitionId.from(NAME, 1))
-            .withProtocol(
-                new RaftClientCommunicator(
-                    NAME, Serializer.using(RaftNamespaces.RAFT_PROTOCOL), messages))
-            .build();
-    SessionClient session =
-        client
-            .sessionBuilder(NAME, type, new ServiceConfig())
-            .withMinTimeout(SESSION_TIMEOUT_MIN)
-            .withMaxTimeout(SESSION_TIMEOUT_MAX)
-            .withRecoveryStrategy(Recovery.CLOSE)
-            .withCommunicationStrategy(CommunicationStrategy.ANY)
-            .build();
-    try {
-      client
-          .connect(own)
-          .thenCompose(_ -> session.connect())
-          .orTimeout(CONNECT_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS)
-          .join();
-    } catch (CompletionException e) {
-      ended(client.close());
-      throw e;
-    }
-    Leadership led = new Leadership(client, session);
-    session.addStateChangeListener(state -> {
-      if (state != PrimitiveState.CONNECTED) {
-        later(() -> leadAgain(led));
-      }
-    });
-    return led;
-  }
-
-  private void later(Runnable task) {
-    try {
-      sessions.execute(task);
-    } catch (RejectedExecutionException e) {
-      log.atDebug().log("ignoring a Raft role change during shutdown");
-    }
-  }
-
-  /// Replaces a session that has ended while this seed may still be the leader, as after a pause.
-  private void leadAgain(Leadership ended) {
-    if (leadership == ended && !closed) {
-      follow(server.getRole());
-    }
+  private boolean isRaftLeader() {
+    return supervisor.running().filter(RaftReplica::isRaftLeader).isPresent();
   }
 
   /// Whether this seed can change the table.
   public boolean leads() {
-    return leadership != null;
+    return supervisor.running().filter(RaftReplica::leads).isPresent();
   }
 
   /// The table as this seed knows it, perhaps a little behind.
@@ -411,40 +147,29 @@ public final class RaftGroup implements AutoCloseable {
   /// @return empty if this seed is not the leader. Otherwise, a future that completes when this
   ///   seed has applied the command, and fails if the outcome is unknown
   public Optional<CompletableFuture<Void>> submit(OwnershipCommand command) {
-    Leadership leading = leadership;
-    if (leading == null) {
-      return Optional.empty();
-    }
-    PrimitiveOperation operation =
-        PrimitiveOperation.operation(OwnershipService.APPLY, CommandCodec.encode(command));
-    return Optional.of(leading.session().execute(operation).thenApply(_ -> null));
+    return supervisor.running().flatMap(replica -> replica.submit(command));
+  }
+
+  /// Says why this seed currently cannot write its log.
+  public Optional<String> failure() {
+    return supervisor.failure();
+  }
+
+  /// Returns the seed nodes whose seed list has other names. They form another Raft group.
+  public List<NodeId> otherSeedLists() {
+    return filter.otherSeedLists();
+  }
+
+  /// Completes when the seed nodes of [#otherSeedLists] first have a leader. This group elects none
+  /// for as long as they do.
+  public CompletableFuture<?> whenOtherLeaderSeen() {
+    return filter.whenOtherLeaderSeen();
   }
 
   /// Stops this seed. The others consider it down until it restarts.
   @Override
   public void close() {
-    closed = true;
-    Leadership leading = leadership;
-    leadership = null;
-    if (leading != null) {
-      leading.close();
-    }
-    CompletableFuture.runAsync(this::stopServer, context.getThreadContext())
-        .<@Nullable Object>handle((_, _) -> null)
-        .completeOnTimeout(null, STOP_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS)
-        .join();
-    messages.close();
-    sessions.shutdown();
-  }
-
-  /// Runs on Raft's thread. Atomix's own `shutdown` refuses a server that has never had a leader,
-  /// and unmaps the log while Raft's thread may still read it.
-  private void stopServer() {
-    try {
-      context.transition(RaftServer.Role.INACTIVE);
-      readers.closeAll();
-    } finally {
-      context.close();
-    }
+    closed.countDown();
+    supervisor.close();
   }
 }

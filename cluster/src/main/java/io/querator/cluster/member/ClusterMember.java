@@ -17,6 +17,7 @@ import io.querator.cluster.link.ControlPlane;
 import io.querator.cluster.link.PeerException;
 import io.querator.cluster.link.PeerException.Kind;
 import io.querator.cluster.link.PeerLink;
+import io.querator.cluster.member.Leadership.Presence;
 import io.querator.storage.PartitionKey;
 import io.querator.storage.alarm.LimitedWait;
 import java.time.Duration;
@@ -42,6 +43,9 @@ import org.slf4j.LoggerFactory;
 public final class ClusterMember implements AutoCloseable {
   private static final String RENEW = "cluster/renew";
 
+  /// Like [#RENEW], but it only asks for the table. Since 0.7.0.
+  private static final String WATCH = "cluster/watch";
+
   private static final String COMMAND = "cluster/command";
   private static final String PING = "cluster/ping";
   private static final byte[] YES = {1};
@@ -64,6 +68,8 @@ public final class ClusterMember implements AutoCloseable {
   private final List<Consumer<OwnershipView>> followers = new CopyOnWriteArrayList<>();
   private final CompletableFuture<Boolean> hasLed = new CompletableFuture<>();
   private final CountDownLatch closed = new CountDownLatch(1);
+  private volatile boolean joined;
+  private volatile boolean withdrawn;
 
   /// Creates a member that answers messages, but does not vote or send heartbeats yet.
   ///
@@ -76,7 +82,7 @@ public final class ClusterMember implements AutoCloseable {
     if (settings.isSeed()) {
       RaftGroup seed = new RaftGroup(settings.raft(), link, this::committed, this::elected);
       group = seed;
-      leadership = new Leadership(settings, host, seed, this::refuses);
+      leadership = new Leadership(settings, host, seed, this::presence);
     } else {
       group = null;
       leadership = null;
@@ -86,22 +92,41 @@ public final class ClusterMember implements AutoCloseable {
   /// On a seed node, starts voting and replays the Raft log, which is slow if the log is long.
   ///
   /// @return a future that completes when this seed has caught up, which requires a majority of the
-  ///   seeds. On other nodes it is already complete
+  ///   seeds, or when seed nodes with another seed list have admitted it. On other nodes it is
+  ///   already complete
   public CompletableFuture<?> vote() {
-    CompletableFuture<?> started =
-        group == null ? CompletableFuture.completedFuture(null) : group.start();
-    if (leadership != null) {
-      leadership.start();
+    if (group == null || leadership == null) {
+      return CompletableFuture.completedFuture(null);
     }
-    return started;
+    CompletableFuture<?> caughtUp = group.start();
+    leadership.start();
+    return CompletableFuture.anyOf(
+        caughtUp, CompletableFuture.allOf(whenAdmitted(), group.whenOtherLeaderSeen()));
   }
 
   /// Starts sending heartbeats, so that this node can be assigned partitions. Call [#vote] first.
   public void join() {
+    joined = true;
     renewals.start();
     if (settings.seeds().size() > 1) {
       ControlPlane.start("cluster-connections", this::stayConnected);
     }
+  }
+
+  /// While this node is withdrawn, its heartbeats do not renew its membership, so the other nodes
+  /// take over its partitions as after a crash. It still follows the table, and can forward calls.
+  public void withdraw(boolean wanted) {
+    withdrawn = wanted;
+  }
+
+  /// Says why this seed node currently cannot write its Raft log.
+  public Optional<String> logFailure() {
+    return group == null ? Optional.empty() : group.failure();
+  }
+
+  /// Returns the seed nodes whose seed list has other names than that of this seed node.
+  public List<NodeId> otherSeedLists() {
+    return group == null ? List.of() : group.otherSeedLists();
   }
 
   /// Keeps a connection to every seed open for the next election. A busy node is slow to accept a
@@ -154,10 +179,10 @@ public final class ClusterMember implements AutoCloseable {
     link.call(node, PING, NO, timeout);
   }
 
-  /// See [RaftGroup#leadOnlyIf].
+  /// See [RaftGroup#leadOnlyIf]. From then on, the node does not lead while it is withdrawn either.
   public void leadOnlyIf(BooleanSupplier condition) {
     if (group != null) {
-      group.leadOnlyIf(condition);
+      group.leadOnlyIf(() -> !withdrawn && condition.getAsBoolean());
     }
   }
 
@@ -198,7 +223,7 @@ public final class ClusterMember implements AutoCloseable {
   /// All subjects of messages that members answer.
   public static Set<String> subjects() {
     Set<String> subjects = new HashSet<>(RaftGroup.subjects());
-    subjects.addAll(List.of(RENEW, COMMAND, PING));
+    subjects.addAll(List.of(RENEW, WATCH, COMMAND, PING));
     return subjects;
   }
 
@@ -214,8 +239,12 @@ public final class ClusterMember implements AutoCloseable {
         RenewalCall call = RenewalCall.decode(message);
         yield history.encode(call, hear(call));
       }
+      case WATCH -> {
+        RenewalCall call = RenewalCall.decode(message);
+        yield history.encode(call, watch(call));
+      }
       case COMMAND -> execute(CommandCodec.decode(message)) ? YES : NO;
-      case PING -> YES;
+      case PING -> joined && !withdrawn ? YES : NO;
       default -> throw new PeerException(Kind.NOT_EXECUTED, "unknown subject " + subject, null);
     };
   }
@@ -241,20 +270,42 @@ public final class ClusterMember implements AutoCloseable {
     return leading == null ? new Answer.NotLeader(null) : leading.hear(call);
   }
 
-  private Answer renew(NodeId to, RenewalCall call, Duration timeout) {
-    if (to.equals(settings.node())) {
-      return hear(call);
-    }
-    OwnershipList known = view().partitions();
-    return Answer.decode(link.call(to, RENEW, call.knowing(known).encode(), timeout), known);
+  /// A seed node that does not lead answers too, if the caller has no table yet.
+  private Answer watch(RenewalCall call) {
+    Leadership leading = leadership;
+    Answer answer = leading == null ? new Answer.NotLeader(null) : leading.watch(call);
+    OwnershipView known = view();
+    return answer instanceof Answer.NotLeader && call.generation() == 0 && call.isBehind(known)
+        ? new Answer.Changed(known)
+        : answer;
   }
 
-  private boolean refuses(NodeId node) {
+  private Answer renew(NodeId to, RenewalCall call, Duration timeout) {
+    if (to.equals(settings.node())) {
+      return withdrawn ? watch(call) : hear(call);
+    }
+    Answer answer = send(to, withdrawn ? WATCH : RENEW, call, timeout);
+    // While the seed list changes, only the table may have the leader's address.
+    return answer instanceof Answer.NotLeader(NodeId leader)
+            && leader != null
+            && !isSeed(leader)
+            && call.generation() == 0
+        ? send(to, WATCH, call, timeout)
+        : answer;
+  }
+
+  private Answer send(NodeId to, String subject, RenewalCall call, Duration timeout) {
+    OwnershipList known = view().partitions();
+    return Answer.decode(link.call(to, subject, call.knowing(known).encode(), timeout), known);
+  }
+
+  private Presence presence(NodeId node) {
     try {
-      ping(node, PING_TIMEOUT);
-      return false;
+      return link.call(node, PING, NO, PING_TIMEOUT)[0] == YES[0]
+          ? Presence.SENDING
+          : Presence.SILENT;
     } catch (PeerException e) {
-      return e.kind() == Kind.REFUSED;
+      return e.kind() == Kind.REFUSED ? Presence.REFUSED : Presence.SILENT;
     }
   }
 

@@ -31,7 +31,7 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.locks.Condition;
 import java.util.concurrent.locks.ReentrantLock;
-import java.util.function.Predicate;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -56,7 +56,7 @@ final class Leadership implements AutoCloseable {
   private final MemberSettings settings;
   private final OwnershipHost host;
   private final RaftGroup group;
-  private final Predicate<NodeId> refuses;
+  private final Function<NodeId, Presence> ping;
   private final ReentrantLock lock = new ReentrantLock();
   private final Condition heard = lock.newCondition();
   private final Condition changed = lock.newCondition();
@@ -80,15 +80,32 @@ final class Leadership implements AutoCloseable {
   /// Whether they may differ in any partition. Owned by the control thread.
   private boolean allUnsettled;
 
+  /// The highest log index that a node has named for the table's generation since the last step.
+  /// Guarded by the lock.
+  private long indexSeen;
+
   private volatile boolean closed;
 
-  /// @param refuses a blocking check of whether a node's port refuses connections
+  /// What a call to a silent node has shown.
+  enum Presence {
+    /// The node's port refuses connections.
+    REFUSED,
+    /// The node is sending heartbeats.
+    SENDING,
+    /// The node sends no heartbeats, or has not answered.
+    SILENT
+  }
+
+  /// @param ping calls a node, and blocks
   Leadership(
-      MemberSettings settings, OwnershipHost host, RaftGroup group, Predicate<NodeId> refuses) {
+      MemberSettings settings,
+      OwnershipHost host,
+      RaftGroup group,
+      Function<NodeId, Presence> ping) {
     this.settings = settings;
     this.host = host;
     this.group = group;
-    this.refuses = refuses;
+    this.ping = ping;
   }
 
   void start() {
@@ -102,15 +119,23 @@ final class Leadership implements AutoCloseable {
 
   /// Records a heartbeat, and waits up to [#PARK_NANOS] for a view that its sender has not seen.
   Answer hear(RenewalCall call) {
+    return answer(call, true);
+  }
+
+  /// Like [#hear], but the call renews no membership.
+  Answer watch(RenewalCall call) {
+    return answer(call, false);
+  }
+
+  private Answer answer(RenewalCall call, boolean renews) {
     long deadline = System.nanoTime() + PARK_NANOS;
     lock.lock();
     try {
       if (controller == null) {
         return new Answer.NotLeader(group.leader().orElse(null));
       }
-      controller.heard(call.renewal(), System.nanoTime());
-      if (!controller.rests()) {
-        heard.signal();
+      if (renews) {
+        record(controller, call);
       }
       while (controller != null && !call.isBehind(group.view())) {
         long wait = deadline - System.nanoTime();
@@ -124,6 +149,27 @@ final class Leadership implements AutoCloseable {
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
       return new Answer.NotLeader(null);
+    } finally {
+      lock.unlock();
+    }
+  }
+
+  private void record(Controller leading, RenewalCall call) {
+    leading.heard(call.renewal(), System.nanoTime());
+    if (call.generation() == group.view().generation()) {
+      indexSeen = Math.max(indexSeen, call.index());
+    }
+    if (!leading.rests()) {
+      heard.signal();
+    }
+  }
+
+  private long takeIndexSeen() {
+    lock.lock();
+    try {
+      long seen = indexSeen;
+      indexSeen = 0;
+      return seen;
     } finally {
       lock.unlock();
     }
@@ -218,7 +264,10 @@ final class Leadership implements AutoCloseable {
 
   /// @return false if this node does not lead any more
   private boolean step(UUID id, CompletableFuture<?> catalogue) {
-    if (!submit(nextTick())) {
+    OwnershipCommand tick = nextTick();
+    long seen = takeIndexSeen();
+    long before = group.view().index();
+    if (!submit(tick)) {
       return false;
     }
     OwnershipView view = group.view();
@@ -227,6 +276,10 @@ final class Leadership implements AutoCloseable {
     }
     // If the view may lack commands that are still to be applied, the next step compares again.
     boolean behind = timedOut.getAndSet(false) || !id.equals(view.controller());
+    if (!behind && view.index() > before && view.index() < seen) {
+      // A node has a view of an earlier log with the same generation, and ignores this log's views.
+      return submit(new BeginGeneration(view.generation() + 1));
+    }
     if (isDefining() && catalogue.isDone() && !define(view)) {
       return false;
     }
@@ -325,7 +378,7 @@ final class Leadership implements AutoCloseable {
     }
   }
 
-  /// Checks in the background whether the ports of silent members refuse connections.
+  /// Calls the silent members in the background.
   private void probe(OwnershipView view) {
     lock.lock();
     try {
@@ -343,29 +396,43 @@ final class Leadership implements AutoCloseable {
 
   private void probe(Member member) {
     try {
-      if (!refuses.test(member.id())) {
-        return;
-      }
-      Optional<Evict> evict;
-      lock.lock();
-      try {
-        evict =
-            controller == null
-                ? Optional.empty()
-                : controller.refused(member.id(), member.incarnation());
-      } finally {
-        lock.unlock();
-      }
-      if (evict.isPresent()) {
-        log.atWarn()
-            .addKeyValue("node", member.id())
-            .log("evicting a node that refuses connections");
-        submit(evict.get());
-      } else {
-        Sleep.forNanos(REFUSALS_APART_NANOS);
+      switch (ping.apply(member.id())) {
+        case REFUSED -> refused(member);
+        case SENDING -> sending(member.id());
+        case SILENT -> {}
       }
     } finally {
       probed.remove(member.id());
+    }
+  }
+
+  private void sending(NodeId node) {
+    lock.lock();
+    try {
+      if (controller != null) {
+        controller.sends(node, System.nanoTime());
+      }
+    } finally {
+      lock.unlock();
+    }
+  }
+
+  private void refused(Member member) {
+    Optional<Evict> evict;
+    lock.lock();
+    try {
+      evict =
+          controller == null
+              ? Optional.empty()
+              : controller.refused(member.id(), member.incarnation());
+    } finally {
+      lock.unlock();
+    }
+    if (evict.isPresent()) {
+      log.atWarn().addKeyValue("node", member.id()).log("evicting a node that refuses connections");
+      submit(evict.get());
+    } else {
+      Sleep.forNanos(REFUSALS_APART_NANOS);
     }
   }
 

@@ -22,6 +22,7 @@ import io.querator.cluster.link.PeerException.Kind;
 import io.querator.cluster.link.PeerLink;
 import io.querator.storage.PartitionKey;
 import io.querator.storage.TestDirectories;
+import io.querator.storage.alarm.Sleep;
 import java.io.File;
 import java.io.IOException;
 import java.net.ConnectException;
@@ -31,6 +32,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Collections;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -71,14 +73,16 @@ class RaftGroupIT {
   private final Set<Long> termsLed = ConcurrentHashMap.newKeySet();
   private final AtomicLong appends = new AtomicLong();
 
+  /// The seeds that apply no commands, until their threads are interrupted.
+  private final Set<NodeId> frozen = ConcurrentHashMap.newKeySet();
+
+  /// The seed list of the seeds that start from now on.
+  private Set<NodeId> seeds = SEEDS;
+
   @BeforeEach
   void startAll() throws IOException {
-    for (NodeId seed : SEEDS) {
-      directories.put(seed, TestDirectories.create("raft"));
-    }
-    List<CompletableFuture<?>> starting = new ArrayList<>();
-    SEEDS.forEach(seed -> starting.add(start(seed)));
-    starting.forEach(CompletableFuture::join);
+    wipe(SEEDS);
+    startTogether(SEEDS);
   }
 
   private CompletableFuture<?> start(NodeId node) {
@@ -94,13 +98,17 @@ class RaftGroupIT {
         new RaftGroup(
             new RaftSettings(
                 node,
-                SEEDS,
+                seeds,
                 directory,
                 RaftSettings.ELECTION_TIMEOUT,
                 RaftSettings.HEARTBEAT_INTERVAL,
                 1 << 20),
             link(node),
-            _ -> {},
+            _ -> {
+              if (frozen.contains(node)) {
+                Sleep.forDuration(PATIENCE);
+              }
+            },
             () -> {});
     groups.put(node, group);
     return group;
@@ -288,15 +296,118 @@ class RaftGroupIT {
   }
 
   @Test
+  void aSeedThatRanAloneVotesAsOneOfThree() throws IOException {
+    SEEDS.forEach(this::close);
+    NodeId first = new NodeId("node-1");
+    wipe(SEEDS);
+    seeds = Set.of(first);
+    start(first).join();
+    change(new BeginGeneration(1));
+    change(definition(1));
+    close(first);
+
+    seeds = SEEDS;
+    startTogether(SEEDS);
+    change(definition(2));
+    awaitEverywhere(1);
+
+    close(first);
+    change(definition(3));
+    awaitEverywhere(2);
+  }
+
+  @Test
+  void threeOfFiveSeedsSurviveTheLossOfAnother() throws IOException {
+    SEEDS.forEach(this::close);
+    seeds = new HashSet<>(SEEDS);
+    seeds.addAll(List.of(new NodeId("node-4"), new NodeId("node-5")));
+    wipe(seeds);
+    startTogether(seeds);
+    change(new BeginGeneration(1));
+    seeds.forEach(this::close);
+
+    seeds = SEEDS;
+    startTogether(SEEDS);
+    close(leader());
+
+    change(definition(1));
+    awaitEverywhere(1);
+  }
+
+  @Test
+  void discardsItsLogIfTheOthersHaveBegunAnother() throws IOException {
+    for (int i = 1; i <= 20; i++) {
+      change(definition(i));
+    }
+    NodeId late = leader();
+    List<NodeId> wiped = SEEDS.stream().filter(seed -> !seed.equals(late)).toList();
+    SEEDS.forEach(this::close);
+    wipe(wiped);
+    startTogether(wiped);
+    change(definition(100));
+
+    start(late).join();
+
+    change(definition(101));
+    awaitEverywhere(2);
+    assertThat(directories.get(late)).isDirectoryRecursivelyContaining("glob:**/previous/*.log");
+  }
+
+  @Test
+  void aNewSeedListElectsNoLeaderWhileTheOldOneHasOne() throws IOException {
+    NodeId changed = follower();
+    NodeId next = SEEDS.stream().filter(seed -> !seed.equals(changed)).findFirst().orElseThrow();
+    NodeId added = new NodeId("node-4");
+    seeds = Set.of(changed, next, added);
+    wipe(List.of(added));
+    CompletableFuture<?> joined = start(added);
+    group(added).whenOtherLeaderSeen().join();
+    close(changed);
+    CompletableFuture<?> _ = start(changed);
+
+    await()
+        .during(RaftSettings.ELECTION_TIMEOUT.multipliedBy(6))
+        .atMost(PATIENCE)
+        .until(() -> !joined.isDone());
+    assertThat(group(added).otherSeedLists()).contains(next);
+
+    close(next);
+    joined.join();
+  }
+
+  @Test
+  void opensItsLogAgainIfItMakesNoProgress() {
+    change(new BeginGeneration(1));
+    NodeId stuck = leader();
+
+    frozen.add(stuck);
+    group(stuck).submit(definition(1));
+    await().atMost(PATIENCE).until(() -> !group(stuck).leads());
+    frozen.clear();
+
+    change(definition(2));
+    awaitAgreementOn(2);
+    await().atMost(PATIENCE).until(() -> group(stuck).failure().isEmpty());
+  }
+
+  private void wipe(Collection<NodeId> nodes) throws IOException {
+    for (NodeId node : nodes) {
+      directories.put(node, TestDirectories.create("raft"));
+    }
+  }
+
+  private void startTogether(Collection<NodeId> nodes) {
+    nodes.stream().map(this::start).toList().forEach(CompletableFuture::join);
+  }
+
+  @Test
   void goesOnWithItsTableAfterAllHaveStopped() {
     change(new BeginGeneration(1));
     change(definition(1));
     awaitEverywhere(1);
     SEEDS.forEach(this::close);
 
-    List<CompletableFuture<?>> starting = new ArrayList<>();
-    SEEDS.forEach(seed -> starting.add(start(seed)));
-    starting.forEach(CompletableFuture::join);
+    startTogether(SEEDS);
 
     change(definition(2));
     awaitEverywhere(2);

@@ -12,6 +12,8 @@ import io.querator.cluster.NodeId;
 import io.querator.cluster.Ownership;
 import io.querator.cluster.OwnershipCommand.PartitionDefinition;
 import io.querator.cluster.OwnershipView;
+import io.querator.cluster.Renewal;
+import io.querator.cluster.RenewalCall;
 import io.querator.cluster.RenewalCall.Answer;
 import io.querator.cluster.atomix.RaftSettings;
 import io.querator.cluster.link.ControlPlane;
@@ -288,6 +290,41 @@ class ClusterMemberIT {
 
     awaitServedBy(members.keySet());
     assertThat(view().members()).extracting(Member::id).doesNotContain(dead);
+  }
+
+  @Test
+  void aWithdrawnLeaderLosesItsPartitionsAndStillFollowsTheTable() {
+    NodeId failing = leader();
+    ClusterMember member = Objects.requireNonNull(members.get(failing));
+    member.leadOnlyIf(() -> true);
+
+    member.withdraw(true);
+
+    awaitServedBy(SEEDS.stream().filter(seed -> !seed.equals(failing)).collect(Collectors.toSet()));
+    await()
+        .atMost(PATIENCE)
+        .until(() -> member.leader().filter(one -> !one.equals(failing)).isPresent());
+    await().atMost(PATIENCE).until(() -> Objects.requireNonNull(hosts.get(failing)).open.isEmpty());
+    assertThat(member.isAdmitted()).isFalse();
+    member.withdraw(false);
+    await().atMost(PATIENCE).until(member::isAdmitted);
+  }
+
+  @Test
+  void beginsAnotherGenerationForANodeThatKnowsAnEarlierLogOfThisOne() {
+    long generation = view().generation();
+    Renewal renewal =
+        new Renewal(
+            new NodeId("d"), UUID.randomUUID(), "api", PEER, true, 1, "1.0", generation, List.of());
+    byte[] call = new RenewalCall(renewal, generation, 1_000_000).encode();
+
+    await()
+        .atMost(PATIENCE)
+        .until(() -> {
+          Objects.requireNonNull(members.get(leader()))
+              .answer(renewal.node(), "cluster/renew", call);
+          return view().generation() > generation;
+        });
   }
 
   @Test

@@ -1,0 +1,173 @@
+package io.querator.cluster.atomix;
+
+import io.querator.cluster.NodeId;
+import io.querator.cluster.atomix.GroupMark.Marked;
+import io.querator.cluster.link.PeerException;
+import io.querator.cluster.link.PeerLink;
+import java.nio.charset.StandardCharsets;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.UUID;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.BooleanSupplier;
+import java.util.function.Function;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/// Lets only the Raft messages of this seed's own group pass, in both directions. Thread-safe.
+///
+/// Atomix takes any two logs for copies of each other, and any sender for a voter. So each message
+/// carries a [GroupMark]. The first leader gives the log a random id, and its followers adopt it.
+///
+/// While a rolling restart changes the seed list, there are two groups. A group holds no election
+/// while the other group has a leader, so the new group takes over when the old one has lost its
+/// majority.
+final class GroupFilter implements PeerLink {
+  /// How long a mark of another group counts. It is longer than an election.
+  private static final Duration SIGHTING = Duration.ofSeconds(5);
+
+  private static final byte[] REFUSAL = {};
+
+  private record Sighting(GroupMark mark, long atNanos) {}
+
+  private final PeerLink link;
+  private final LogFolder folder;
+  private final long seeds;
+  private final long ledNanos;
+  private final BooleanSupplier leads;
+  private final Map<NodeId, Sighting> strangers = new ConcurrentHashMap<>();
+  private final CompletableFuture<Boolean> otherLeaderSeen = new CompletableFuture<>();
+
+  /// Changed under this object's lock, together with its file.
+  private volatile long log;
+
+  private volatile long followedAt;
+
+  /// @param leads whether this seed is the Raft leader
+  GroupFilter(RaftSettings settings, LogFolder folder, PeerLink link, BooleanSupplier leads) {
+    this.link = link;
+    this.folder = folder;
+    this.leads = leads;
+    String names =
+        settings.seeds().stream().map(NodeId::value).sorted().collect(Collectors.joining(","));
+    seeds = UUID.nameUUIDFromBytes(names.getBytes(StandardCharsets.UTF_8)).getMostSignificantBits();
+    ledNanos = 2 * settings.electionTimeout().toNanos();
+    followedAt = System.nanoTime() - ledNanos;
+  }
+
+  /// Reads the id of the log that is in the folder now.
+  synchronized void reload() {
+    log = folder.logId();
+  }
+
+  @Override
+  public byte[] call(NodeId to, String subject, byte[] message, Duration timeout) {
+    if (isOfElection(subject) && hasOtherLeader() && !otherSeedLists().contains(to)) {
+      throw refused("seed nodes with another seed list have a leader");
+    }
+    if (isOfLeader(subject) && log == GroupMark.NO_LOG) {
+      adopt(UUID.randomUUID().getLeastSignificantBits());
+    }
+    Marked answer = GroupMark.split(link.call(to, subject, own().appendTo(message), timeout));
+    if (answer.mark() != null && (!admits(to, answer.mark()) || answer.message().length == 0)) {
+      throw refused(to + " takes no part in this Raft group");
+    }
+    return answer.message();
+  }
+
+  private static PeerException refused(String why) {
+    return new PeerException(PeerException.Kind.NOT_EXECUTED, why, null);
+  }
+
+  /// Passes a message to `raft`, unless it comes from another group.
+  CompletableFuture<byte[]> answer(
+      NodeId from, String subject, byte[] bytes, Function<byte[], CompletableFuture<byte[]>> raft) {
+    Marked request = GroupMark.split(bytes);
+    GroupMark mark = request.mark();
+    if (mark != null && (!admits(from, mark) || (isOfElection(subject) && hasOtherLeader()))) {
+      return CompletableFuture.completedFuture(own().appendTo(REFUSAL));
+    }
+    if (isOfLeader(subject)) {
+      followedAt = System.nanoTime();
+      if (mark != null && log == GroupMark.NO_LOG) {
+        adopt(mark.log());
+      }
+    }
+    CompletableFuture<byte[]> answer = raft.apply(request.message());
+    return mark == null ? answer : answer.thenApply(message -> own().appendTo(message));
+  }
+
+  private static boolean isOfElection(String subject) {
+    return subject.endsWith("-poll") || subject.endsWith("-vote");
+  }
+
+  private static boolean isOfLeader(String subject) {
+    return subject.endsWith("-append")
+        || subject.endsWith("-configure")
+        || subject.endsWith("-install");
+  }
+
+  /// The lock is held over the write, because no entry may be stored before the id of its log.
+  private synchronized void adopt(long id) {
+    if (log == GroupMark.NO_LOG) {
+      folder.storeLogId(id);
+      log = id;
+    }
+  }
+
+  private boolean admits(NodeId node, GroupMark mark) {
+    boolean matches = own().matches(mark);
+    if (matches) {
+      strangers.remove(node);
+    } else {
+      strangers.put(node, new Sighting(mark, System.nanoTime()));
+      if (hasOtherLeader()) {
+        otherLeaderSeen.complete(true);
+      }
+    }
+    return matches;
+  }
+
+  private GroupMark own() {
+    return new GroupMark(seeds, log, isLed());
+  }
+
+  /// Whether this seed leads, or has just heard from a leader of its group.
+  boolean isLed() {
+    return leads.getAsBoolean() || System.nanoTime() - followedAt < ledNanos;
+  }
+
+  /// Whether another seed has a log that takes precedence if this seed has no leader.
+  boolean isReplaced() {
+    GroupMark own = own();
+    return recent().anyMatch(one -> one.getValue().mark().replaces(own));
+  }
+
+  /// Whether seed nodes with another seed list have a leader.
+  private boolean hasOtherLeader() {
+    return recent()
+        .map(one -> one.getValue().mark())
+        .anyMatch(mark -> mark.seeds() != seeds && mark.led());
+  }
+
+  CompletableFuture<?> whenOtherLeaderSeen() {
+    return otherLeaderSeen;
+  }
+
+  /// Returns the seed nodes whose seed list has other names.
+  List<NodeId> otherSeedLists() {
+    return recent()
+        .filter(one -> one.getValue().mark().seeds() != seeds)
+        .map(Map.Entry::getKey)
+        .sorted()
+        .toList();
+  }
+
+  private Stream<Map.Entry<NodeId, Sighting>> recent() {
+    long now = System.nanoTime();
+    strangers.values().removeIf(one -> now - one.atNanos() > SIGHTING.toNanos());
+    return strangers.entrySet().stream();
+  }
+}
