@@ -243,6 +243,7 @@ final class ClusterConnection implements AutoCloseable {
     ClusterMember joined = member;
     QueueServer serving = queues;
     NodeId from = new NodeId(caller.name());
+    checks.calledBy(from);
     try {
       if (subject.startsWith(QueueServer.SUBJECTS)) {
         if (serving == null) {

@@ -22,6 +22,7 @@ import io.querator.node.access.AuditLog;
 import io.querator.node.access.GuardedPage;
 import io.querator.node.access.KeyAuthenticator;
 import io.querator.node.check.ClusterChecks;
+import io.querator.node.check.SelfCheck;
 import io.querator.node.config.AccessMode;
 import io.querator.node.config.NodeSettings;
 import io.querator.node.health.HealthReporter;
@@ -338,8 +339,9 @@ public final class Node implements AutoCloseable {
     awaitWarmUp(core.service(), deadlineNanos);
     deadlineNanos = checks.awaitCallBack(deadlineNanos);
     member.join();
+    startSelfCheck(core);
     if (!stop.await(found, remaining(deadlineNanos))) {
-      throw checks.noMajority();
+      throw member.logFailure().map(checks::unwritableLog).orElseGet(checks::noMajority);
     }
     // Only members are notified of changes, such as a deleted API key.
     if (!stop.await(member.whenAdmitted(), ADMISSION)) {
@@ -355,6 +357,16 @@ public final class Node implements AutoCloseable {
     while (others.isWorthWaiting(member.view().partitions(), System.nanoTime())) {
       stop.await(OWNERSHIP_POLL);
     }
+  }
+
+  private void startSelfCheck(Core core) {
+    SelfCheck check =
+        new SelfCheck(
+            core.cluster().checks(), core.service(), settings.data(), settings.cluster().lease());
+    connectors.push(check::close);
+    findings.add(check::findings);
+    health.unreadyIf(() -> check.unready().map(Finding::kind));
+    check.start();
   }
 
   private Tracing startTracing() {

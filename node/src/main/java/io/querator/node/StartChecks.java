@@ -43,6 +43,11 @@ record StartChecks(NodeSettings settings, ClusterChecks checks, StopRequest stop
     return deadline;
   }
 
+  StartException unwritableLog(String error) {
+    return new StartException(
+        "cannot write the Raft log in " + settings.data() + ": " + error, null);
+  }
+
   StartException noMajority() {
     return new StartException(
         "most of the nodes in cluster.seeds cannot be reached, or have another cluster.secret or cluster.tls-authority: "

@@ -482,6 +482,11 @@ public final class NodeService implements AutoCloseable {
     return member;
   }
 
+  /// Returns a new detector for the service thread.
+  public HangDetector hangDetector() {
+    return new HangDetector(thread);
+  }
+
   /// Whether every node of the cluster has the features of a release.
   public boolean clusterSupports(Release release) {
     return release.isSupportedByAll(member.view());

@@ -1,5 +1,7 @@
 package io.querator.service;
 
+import static java.util.Objects.requireNonNull;
+
 import java.time.Duration;
 import java.util.concurrent.Executor;
 import java.util.concurrent.ExecutorService;
@@ -7,6 +9,9 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.concurrent.atomic.AtomicReference;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -21,9 +26,12 @@ public final class ServiceThread implements AutoCloseable {
 
   private static final int END_SECONDS = 10;
 
+  private final AtomicReference<@Nullable Thread> started = new AtomicReference<>();
+  private final AtomicLong tasksEnded = new AtomicLong();
   private final ScheduledExecutorService thread =
-      Executors.newSingleThreadScheduledExecutor(
-          Thread.ofPlatform().name("queue-service").daemon().factory());
+      Executors.newSingleThreadScheduledExecutor(worker ->
+          started.updateAndGet(
+              _ -> Thread.ofPlatform().name("queue-service").daemon().unstarted(worker)));
   private final ExecutorService catalogue =
       Executors.newSingleThreadExecutor(
           Thread.ofPlatform().name("queue-catalogue").daemon().factory());
@@ -38,7 +46,7 @@ public final class ServiceThread implements AutoCloseable {
   public void runAfter(Duration delay, Runnable task) {
     try {
       thread.schedule(
-          () -> guarded(task), TimeUnit.NANOSECONDS.convert(delay), TimeUnit.NANOSECONDS);
+          () -> counted(task), TimeUnit.NANOSECONDS.convert(delay), TimeUnit.NANOSECONDS);
     } catch (RejectedExecutionException e) {
       log.atDebug().log("the service is closed");
     }
@@ -73,6 +81,20 @@ public final class ServiceThread implements AutoCloseable {
 
   public boolean isClosed() {
     return closed;
+  }
+
+  long tasksEnded() {
+    return tasksEnded.get();
+  }
+
+  /// Must not be called before the first task was submitted.
+  Thread thread() {
+    return requireNonNull(started.get(), "no task was submitted");
+  }
+
+  private void counted(Runnable task) {
+    guarded(task);
+    tasksEnded.incrementAndGet();
   }
 
   private void guarded(Runnable task) {

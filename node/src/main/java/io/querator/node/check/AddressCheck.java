@@ -9,16 +9,23 @@ import io.querator.service.stats.Finding;
 import io.querator.storage.Parallel;
 import io.querator.storage.alarm.Sleep;
 import java.time.Duration;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.LongSupplier;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Checks that the running seed nodes can call this node, before it joins the cluster. Heartbeats
-/// prove only the other direction. One thread runs the check, and any thread may read its result.
+/// Checks that the running seed nodes can call this node. Heartbeats prove only the other
+/// direction. One thread calls [#run] before the node joins, and one calls [#recheck] afterwards.
+/// Any thread may read the result.
 final class AddressCheck {
   static final String SUBJECT = "cluster/call-back";
 
@@ -31,6 +38,14 @@ final class AddressCheck {
   /// Fewer failures are not reported, because a starting node may be slow to accept connections.
   private static final int FAILURES_MIN = 5;
 
+  /// A seed node that has called within this time is not asked to. Members call each other every
+  /// two seconds.
+  private static final Duration QUIET = Duration.ofSeconds(3);
+
+  /// How many checks of a member a seed node must have failed before it counts.
+  private static final int STRIKES_MIN = 2;
+
+  private static final String KIND = "node_unreachable";
   private static final Logger log = LoggerFactory.getLogger(AddressCheck.class);
 
   private record Answer(NodeId seed, String failure) {
@@ -39,17 +54,82 @@ final class AddressCheck {
     }
   }
 
+  private record Strikes(int count, String failure) {}
+
   private final NodeId node;
   private final List<NodeId> otherSeeds;
+  private final int seedCount;
   private final PeerLink link;
+  private final LongSupplier clock;
+  private final Map<NodeId, Long> calledAt = new ConcurrentHashMap<>();
+
+  /// Owned by the caller of [#recheck].
+  private final Map<NodeId, Strikes> strikes = new TreeMap<>();
+
   private final CompletableFuture<Boolean> reached = new CompletableFuture<>();
   private volatile @Nullable Finding finding;
   private volatile boolean closed;
 
-  AddressCheck(NodeId node, List<NodeId> otherSeeds, PeerLink link) {
+  /// @param clock like [System#nanoTime()]
+  AddressCheck(NodeId node, Set<NodeId> seeds, PeerLink link, LongSupplier clock) {
     this.node = node;
-    this.otherSeeds = otherSeeds;
     this.link = link;
+    this.clock = clock;
+    otherSeeds = seeds.stream().filter(seed -> !seed.equals(node)).sorted().toList();
+    seedCount = seeds.size();
+    otherSeeds.forEach(seed -> calledAt.put(seed, clock.getAsLong()));
+  }
+
+  void calledBy(NodeId other) {
+    calledAt.replace(other, clock.getAsLong());
+  }
+
+  /// Asks the seed nodes that have not called lately to call this member. Any call from a seed node
+  /// counts, so a node that is slow to answer passes.
+  ///
+  /// @return a critical finding if most seed nodes cannot call this node. If fewer cannot, the
+  ///   fault may be theirs, and the finding is a warning
+  Optional<Finding> recheck(String address) {
+    Wire.CallBack request = Wire.CallBack.newBuilder().setAddress(address).build();
+    Map<NodeId, Answer> answers = new HashMap<>();
+    ask(otherSeeds.stream().filter(this::isQuiet).toList(), request)
+        .forEach(answer -> answers.put(answer.seed(), answer));
+    otherSeeds.forEach(
+        seed -> strikes.compute(seed, (_, before) -> next(seed, before, answers.get(seed))));
+    List<String> failures =
+        strikes.values().stream()
+            .filter(one -> one.count() >= STRIKES_MIN)
+            .map(Strikes::failure)
+            .toList();
+    if (failures.isEmpty()) {
+      return Optional.empty();
+    }
+    String cause =
+        "Node %s cannot be reached by %s.".formatted(node, String.join(" and ", failures));
+    String remedy =
+        "Check the firewalls and the network between these nodes, and the address of node %s."
+            .formatted(node);
+    return Optional.of(
+        failures.size() > seedCount / 2
+            ? Finding.critical(KIND, cause, remedy)
+            : Finding.warning(KIND, cause, remedy));
+  }
+
+  private boolean isQuiet(NodeId seed) {
+    return clock.getAsLong() - calledAt.getOrDefault(seed, 0L) > QUIET.toNanos();
+  }
+
+  /// A single missing answer does not clear a seed node's failures, but a seed node that is down
+  /// soon stops counting.
+  private @Nullable Strikes next(NodeId seed, @Nullable Strikes before, @Nullable Answer answer) {
+    int count = before == null ? 0 : before.count();
+    if (!isQuiet(seed)) {
+      return null;
+    }
+    if (answer != null && answer.failed()) {
+      return new Strikes(Math.min(count + 1, 2 * STRIKES_MIN), answer.failure());
+    }
+    return before == null || count <= 1 ? null : new Strikes(count - 1, before.failure());
   }
 
   /// Asks until a seed node has reached this node and none has failed to, or [#close] is called. A
@@ -128,7 +208,7 @@ final class AddressCheck {
   private void report(String failures, String address) {
     Finding now =
         Finding.critical(
-            "node_unreachable",
+            KIND,
             "Node %s cannot be reached by %s. It advertises %s, and gets no partitions."
                 .formatted(node, failures, address),
             "If node %s is a seed node that has moved, put its new address into cluster.seeds on the other nodes, and restart them one at a time. Otherwise check its cluster.listen and cluster.address, and the firewalls on both sides."

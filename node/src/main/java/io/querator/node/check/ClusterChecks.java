@@ -22,6 +22,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentSkipListMap;
+import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.slf4j.Logger;
@@ -31,7 +32,7 @@ import org.slf4j.LoggerFactory;
 /// Thread-safe.
 public final class ClusterChecks implements AutoCloseable {
   /// The subjects of the messages that [#answer] takes.
-  public static final Set<String> SUBJECTS = Set.of(Witnesses.SUBJECT, WaitingNodes.SUBJECT);
+  public static final Set<String> SUBJECTS = Set.of(Witnesses.SUBJECT, ReportedFailures.SUBJECT);
 
   /// The subject of a [Wire.CallBack].
   public static final String CALL_BACK = AddressCheck.SUBJECT;
@@ -46,8 +47,10 @@ public final class ClusterChecks implements AutoCloseable {
   private final InstantSource clock;
   private final Witnesses witnesses;
   private final AddressCheck address;
-  private final WaitingNodes waiting;
+  private final ReportedFailures reported;
   private final Map<String, DatabaseCheck> databases = new ConcurrentSkipListMap<>();
+  private volatile String advertised = "";
+  private volatile BooleanSupplier canTakeOver = () -> false;
 
   /// @param members returns the current members of the cluster
   public ClusterChecks(
@@ -58,10 +61,9 @@ public final class ClusterChecks implements AutoCloseable {
       InstantSource clock) {
     this.link = link;
     this.clock = clock;
-    List<NodeId> otherSeeds = seeds.stream().filter(seed -> !seed.equals(node)).sorted().toList();
     witnesses = new Witnesses(node, Set.copyOf(seeds), link, members);
-    address = new AddressCheck(node, otherSeeds, link);
-    waiting = new WaitingNodes(clock);
+    address = new AddressCheck(node, seeds, link, System::nanoTime);
+    reported = new ReportedFailures(clock);
   }
 
   /// Adds a storage. Call this for all storages in their configured order, before any other method.
@@ -77,6 +79,7 @@ public final class ClusterChecks implements AutoCloseable {
 
   /// @param advertised the address at which this node expects other nodes to call it
   public void start(String advertised) {
+    this.advertised = advertised;
     databases.values().forEach(check -> ControlPlane.start("database-check", check::run));
     ControlPlane.start("address-check", () -> address.run(advertised));
   }
@@ -134,24 +137,50 @@ public final class ClusterChecks implements AutoCloseable {
         .toList();
   }
 
-  /// Returns the failures of this node, and of the nodes that have reported that they cannot join.
+  /// Returns the failures of this node, and those that other nodes have reported.
   public List<Finding> findings() {
-    return Stream.concat(failures().stream(), waiting.findings().stream()).toList();
+    return Stream.concat(failures().stream(), reported.findings().stream()).toList();
+  }
+
+  /// Records that a message has arrived, which shows that its sender can call this node.
+  public void calledBy(NodeId other) {
+    address.calledBy(other);
+  }
+
+  /// See [AddressCheck#recheck].
+  Optional<Finding> recheckAddress() {
+    return address.recheck(advertised);
+  }
+
+  /// Sets what this node answers to the reports of other nodes. It says no until this is called.
+  void canTakeOverIf(BooleanSupplier condition) {
+    canTakeOver = condition;
   }
 
   /// Sends the current [#failures] to other nodes. Blocks for a second at most.
   public void reportFailures() {
-    byte[] report = FindingCodec.message(failures()).toByteArray();
-    var _ = Parallel.map(witnesses.others(), other -> report(other, report));
+    var _ = report(failures());
   }
 
-  private boolean report(NodeId other, byte[] report) {
+  /// Sends findings to other nodes, where they replace this node's previous report.
+  ///
+  /// @return for each node that has answered, whether it could take over this node's partitions
+  List<Boolean> report(List<Finding> findings) {
+    byte[] report = FindingCodec.message(findings).toByteArray();
+    return Parallel.map(witnesses.others(), other -> report(other, report)).stream()
+        .flatMap(Optional::stream)
+        .toList();
+  }
+
+  private Optional<Boolean> report(NodeId other, byte[] report) {
     try {
-      link.call(other, WaitingNodes.SUBJECT, report, REPORT_TIMEOUT);
-      return true;
+      byte[] answer = link.call(other, ReportedFailures.SUBJECT, report, REPORT_TIMEOUT);
+      return Optional.of(!Wire.ReportAnswer.parseFrom(answer).getUnfit());
     } catch (PeerException e) {
       log.atDebug().addKeyValue("node", other).setCause(e).log("cannot report to another node");
-      return false;
+      return Optional.empty();
+    } catch (InvalidProtocolBufferException e) {
+      throw new IllegalStateException("a malformed answer from " + other, e);
     }
   }
 
@@ -163,8 +192,9 @@ public final class ClusterChecks implements AutoCloseable {
     if (subject.equals(Witnesses.SUBJECT)) {
       return testify(Wire.MarkerQuery.parseFrom(message)).toByteArray();
     }
-    waiting.heard(from, FindingCodec.findings(Wire.FindingsAnswer.parseFrom(message)));
-    return Wire.Done.getDefaultInstance().toByteArray();
+    reported.heard(from, FindingCodec.findings(Wire.FindingsAnswer.parseFrom(message)));
+    boolean fit = canTakeOver.getAsBoolean() && failures().isEmpty();
+    return Wire.ReportAnswer.newBuilder().setUnfit(!fit).build().toByteArray();
   }
 
   private Wire.MarkerAnswer testify(Wire.MarkerQuery query) {

@@ -40,7 +40,7 @@ public final class HealthReporter {
   private volatile List<StorageProbe> probes = List.of();
   private final List<Supplier<Map<String, String>>> problems = new CopyOnWriteArrayList<>();
   private volatile Supplier<Map<String, String>> reasons = Map::of;
-  private volatile Supplier<Optional<String>> unready = Optional::empty;
+  private final List<Supplier<Optional<String>>> unready = new CopyOnWriteArrayList<>();
   private final List<Supplier<List<String>>> notes = new CopyOnWriteArrayList<>();
 
   public HealthReporter(
@@ -79,7 +79,7 @@ public final class HealthReporter {
 
   /// Makes the readiness check fail while `reason` returns a value.
   public void unreadyIf(Supplier<Optional<String>> reason) {
-    unready = reason;
+    unready.add(reason);
   }
 
   /// Adds a permanent note to the health report.
@@ -152,7 +152,7 @@ public final class HealthReporter {
 
   /// The readiness check, which fails while the node is starting, drained, leaving or stopping.
   public HealthAnswer ready() {
-    Optional<String> reason = unready.get();
+    Optional<String> reason = unready.stream().flatMap(one -> one.get().stream()).findFirst();
     if (reason.isPresent()) {
       return HealthAnswer.of(FAIL, reason.get());
     }

@@ -5,7 +5,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.google.protobuf.InvalidProtocolBufferException;
 import io.querator.cluster.NodeId;
 import io.querator.node.peer.message.Wire;
-import java.util.List;
 import java.util.Set;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -17,8 +16,9 @@ final class AddressCheckTest {
   private final AddressCheck check =
       new AddressCheck(
           new NodeId("c"),
-          List.of(new NodeId("a"), new NodeId("b")),
-          (seed, _, message, _) -> answer(seed, message));
+          Set.of(new NodeId("a"), new NodeId("b"), new NodeId("c")),
+          (seed, _, message, _) -> answer(seed, message),
+          System::nanoTime);
 
   private byte[] answer(NodeId seed, byte[] message) {
     check.failure().ifPresent(_ -> check.close());

@@ -127,14 +127,22 @@ final class InProcessCluster implements AutoCloseable {
 
   /// Returns the exit status of `querator doctor`, a colon, and its output.
   String doctor(String name) {
-    return run(name, "doctor", "-o", "json", "--timeout", "1s");
+    return doctor(uri(name), data);
+  }
+
+  static String doctor(URI node, Path home) {
+    return run(node, home, "doctor", "-o", "json", "--timeout", "1s");
   }
 
   /// Runs a command against a node, and returns its exit status, a colon, and its output.
   String run(String name, String... arguments) {
+    return run(uri(name), data, arguments);
+  }
+
+  private static String run(URI node, Path home, String... arguments) {
     ByteArrayOutputStream out = new ByteArrayOutputStream();
     Map<String, String> environment =
-        Map.of("QUERATOR_ENDPOINT", uri(name).toString(), "HOME", data.toString());
+        Map.of("QUERATOR_ENDPOINT", node.toString(), "HOME", home.toString());
     Shell shell =
         new Shell(
             environment,

@@ -50,6 +50,8 @@ final class TestCluster implements AutoCloseable {
   /// that no test has asked for.
   static final String LONG_LEASE = "--cluster-lease=4s";
 
+  static final List<String> SEEDS = List.of("a", "b", "c");
+
   private static final ObjectMapper JSON = new ObjectMapper();
   private static final Duration PATIENCE = Duration.ofSeconds(60);
 
@@ -72,6 +74,9 @@ final class TestCluster implements AutoCloseable {
   private final Function<String, List<String>> further;
   private final Map<String, String> variables;
   private Path jar;
+
+  /// Where calls go while no node is in the balance. Nothing listens there.
+  private final URI nowhere = URI.create("http://127.0.0.1:" + TestPorts.reserve());
 
   /// Starts nodes `a`, `b` and `c`, and waits until they serve.
   TestCluster() throws IOException {
@@ -96,31 +101,40 @@ final class TestCluster implements AutoCloseable {
   /// @param jar of the version that nodes run until another is [installed][#install]
   TestCluster(Path jar, BinaryOperator<String> way, Function<String, List<String>> further)
       throws IOException {
-    this(jar, way, further, Map.of());
+    this(jar, way, further, Map.of(), SEEDS);
   }
 
   /// @param variables are added to the environment of every node
   TestCluster(Map<String, String> variables) throws IOException {
-    this(NodeProcess.JAR, (_, url) -> url, _ -> List.of(), variables);
+    this(NodeProcess.JAR, (_, url) -> url, _ -> List.of(), variables, SEEDS);
+  }
+
+  /// Starts node `a` with neither a name nor a seed list, until [#useSeeds] is called.
+  static TestCluster standalone() throws IOException {
+    return new TestCluster(NodeProcess.JAR, (_, url) -> url, _ -> List.of(), Map.of(), List.of())
+        .start("a");
   }
 
   private TestCluster(
       Path jar,
       BinaryOperator<String> way,
       Function<String, List<String>> further,
-      Map<String, String> variables)
+      Map<String, String> variables,
+      List<String> seedNames)
       throws IOException {
     this.variables = variables;
     this.jar = jar;
     this.way = way;
     this.further = further;
-    for (String name : List.of("a", "b", "c")) {
-      seeds.put(name, "127.0.0.1:" + TestPorts.reserve());
-    }
-    for (String name : seeds.keySet()) {
-      directories.put(name, TestDirectories.create("cluster-" + name));
-    }
+    useSeeds(seedNames);
+    seedNames.forEach(name -> directories.put(name, directory(name)));
     startAll();
+  }
+
+  /// Nodes that start from now on have this seed list. A name keeps its address.
+  void useSeeds(List<String> names) {
+    seeds.keySet().retainAll(names);
+    names.forEach(name -> seeds.computeIfAbsent(name, _ -> "127.0.0.1:" + TestPorts.reserve()));
   }
 
   /// Nodes that start from now on run `version`.
@@ -144,15 +158,15 @@ final class TestCluster implements AutoCloseable {
       List<String> given =
           new ArrayList<>(
               List.of(
-                  "--name=" + name,
-                  "--cluster-seeds=" + list,
                   "--storages-0-url=" + way.apply(name, on.jdbcUrl()),
                   "--storages-0-user=" + on.user(),
                   "--storages-0-password=" + on.password()));
       given.addAll(further.apply(name));
       given.addAll(List.of(flags));
-      if (given.stream().noneMatch(flag -> flag.startsWith("--cluster-secret="))) {
-        given.add("--cluster-secret=" + SECRET);
+      if (!seeds.isEmpty()) {
+        given.add("--name=" + name);
+        addUnlessGiven(given, "--cluster-seeds=", list);
+        addUnlessGiven(given, "--cluster-secret=", SECRET);
       }
       NodeProcess node =
           NodeProcess.start(jar, directory, List.of(), environment, given.toArray(String[]::new));
@@ -160,6 +174,12 @@ final class TestCluster implements AutoCloseable {
       nodes.put(name, node);
     } catch (IOException e) {
       throw new UncheckedIOException(e);
+    }
+  }
+
+  private static void addUnlessGiven(List<String> flags, String flag, String value) {
+    if (flags.stream().noneMatch(given -> given.startsWith(flag))) {
+      flags.add(flag + value);
     }
   }
 
@@ -247,7 +267,11 @@ final class TestCluster implements AutoCloseable {
 
   private URI next() {
     List<String> now = List.copyOf(balanced);
-    return node(now.get(Math.floorMod(turn.getAndIncrement(), now.size()))).uri();
+    NodeProcess node =
+        now.isEmpty()
+            ? null
+            : nodes.get(now.get(Math.floorMod(turn.getAndIncrement(), now.size())));
+    return node == null ? nowhere : node.uri();
   }
 
   /// Calls go there no more.

@@ -9,12 +9,12 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentSkipListMap;
 
-/// The findings of nodes that a failed check keeps from joining. They are not members, so `querator
-/// doctor` learns of them only through other nodes. Thread-safe.
-final class WaitingNodes {
+/// The findings of nodes that a failed check keeps out of the cluster. They are not members, so
+/// `querator doctor` learns of them only through other nodes. Thread-safe.
+final class ReportedFailures {
   static final String SUBJECT = "cluster/cannot-join";
 
-  /// A waiting node repeats its report every second.
+  /// A failing node repeats its report every second.
   private static final Duration KEPT = Duration.ofSeconds(5);
 
   private static final int NODES_MAX = 100;
@@ -24,7 +24,7 @@ final class WaitingNodes {
   private final Map<NodeId, Report> reports = new ConcurrentSkipListMap<>();
   private final InstantSource clock;
 
-  WaitingNodes(InstantSource clock) {
+  ReportedFailures(InstantSource clock) {
     this.clock = clock;
   }
 

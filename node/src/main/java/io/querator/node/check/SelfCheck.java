@@ -1,0 +1,201 @@
+package io.querator.node.check;
+
+import io.querator.cluster.NodeId;
+import io.querator.cluster.link.ControlPlane;
+import io.querator.cluster.member.ClusterMember;
+import io.querator.service.HangDetector;
+import io.querator.service.NodeService;
+import io.querator.service.routing.PartitionSlot;
+import io.querator.service.stats.Finding;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+import org.slf4j.event.Level;
+
+/// Checks every second that this node can do its whole job: its service thread runs, it can write
+/// its Raft log, and the other nodes can call it. A heartbeat proves only that one thread can call
+/// out.
+///
+/// A node that fails the check *withdraws* for as long as another node is fit to take over. It
+/// loses its partitions and the leadership, and is not ready. If no node is fit, all keep serving
+/// what they can.
+///
+/// One thread runs the check, and any thread may read its result.
+public final class SelfCheck implements AutoCloseable {
+  private static final Duration INTERVAL = Duration.ofSeconds(1);
+
+  /// Added to the heartbeat timeout before a node counts as isolated, to allow for an election.
+  private static final Duration ELECTION = Duration.ofSeconds(2);
+
+  private static final int FRAMES_MAX = 8;
+  private static final Logger log = LoggerFactory.getLogger(SelfCheck.class);
+
+  /// @param failures the parts of the self-check that fail
+  /// @param notices problems that are no reason to withdraw
+  private record Result(List<Finding> failures, List<Finding> notices, boolean withdrawn) {
+    List<Finding> all() {
+      return Stream.concat(failures.stream(), notices.stream()).toList();
+    }
+  }
+
+  private final ClusterChecks checks;
+  private final NodeService service;
+  private final ClusterMember member;
+  private final NodeId node;
+  private final HangDetector serviceThread;
+  private final Path data;
+  private final Duration isolatedAfter;
+  private final CountDownLatch closed = new CountDownLatch(1);
+  private volatile Result result = new Result(List.of(), List.of(), false);
+
+  /// @param data the node's folder
+  /// @param lease the heartbeat timeout
+  public SelfCheck(ClusterChecks checks, NodeService service, Path data, Duration lease) {
+    this.checks = checks;
+    this.service = service;
+    this.data = data.toAbsolutePath();
+    member = service.member();
+    node = member.node();
+    serviceThread = service.hangDetector();
+    isolatedAfter = lease.plus(ELECTION);
+  }
+
+  /// Call this when the node joins the cluster.
+  public void start() {
+    checks.canTakeOverIf(
+        () -> result.failures().isEmpty() && !member.view().draining().contains(node));
+    ControlPlane.start("self-check", this::repeat);
+  }
+
+  private void repeat() {
+    try {
+      while (!closed.await(INTERVAL.toMillis(), TimeUnit.MILLISECONDS)) {
+        try {
+          check();
+        } catch (RuntimeException e) {
+          log.atError().setCause(e).log("failed to run the self-check");
+        }
+      }
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+    }
+  }
+
+  private void check() {
+    Result before = result;
+    Optional<Finding> unreachable = checks.recheckAddress();
+    List<Finding> failures =
+        present(
+            serviceThread.check().map(this::hung),
+            member.logFailure().map(this::unwritable),
+            unreachable.filter(Finding::critical));
+    List<Finding> notices =
+        present(isolation(), unreachable.filter(one -> !one.critical()), otherSeedLists());
+    boolean withdrawn = false;
+    if (!failures.isEmpty() || !before.failures().isEmpty()) {
+      List<Boolean> othersAreFit = checks.report(failures);
+      withdrawn =
+          !failures.isEmpty()
+              && (othersAreFit.isEmpty() ? before.withdrawn() : othersAreFit.contains(true));
+    }
+    result = new Result(failures, notices, withdrawn);
+    member.withdraw(withdrawn);
+    logChanges(before, result);
+  }
+
+  private static List<Finding> present(
+      Optional<Finding> first, Optional<Finding> second, Optional<Finding> third) {
+    return Stream.of(first, second, third).flatMap(Optional::stream).toList();
+  }
+
+  private Finding hung(List<StackTraceElement> stack) {
+    if (result.failures().stream().noneMatch(one -> one.kind().equals("node_hung"))) {
+      log.atError()
+          .addKeyValue("stack", stack.stream().limit(FRAMES_MAX).toList())
+          .log("the service thread hangs");
+    }
+    return Finding.critical(
+        "node_hung",
+        "The service thread of node %s hangs, so the node cannot follow changes.".formatted(node),
+        "Restart node %s, and report the line \"the service thread hangs\" from its log as a bug."
+            .formatted(node));
+  }
+
+  private Finding unwritable(String error) {
+    return Finding.critical(
+        "raft_log_unwritable",
+        "Node %s cannot write its Raft log in %s: %s".formatted(node, data, error),
+        "Free some space on that disk, or repair it. The node then recovers by itself.");
+  }
+
+  /// Such a node can answer only few calls. While no node has a leader, those that still serve
+  /// partitions stay ready.
+  private Optional<Finding> isolation() {
+    if (member.silence().compareTo(isolatedAfter) < 0) {
+      return Optional.empty();
+    }
+    List<PartitionSlot> slots =
+        service.queues().all().stream().flatMap(queue -> queue.partitions().stream()).toList();
+    return slots.isEmpty() || slots.stream().anyMatch(PartitionSlot::isServedHere)
+        ? Optional.empty()
+        : Optional.of(
+            Finding.critical(
+                "node_isolated",
+                "Node %s reaches no Raft leader, and has no partitions.".formatted(node),
+                "Check the network between the nodes, and that most seed nodes are running."));
+  }
+
+  private Optional<Finding> otherSeedLists() {
+    List<NodeId> others = member.otherSeedLists();
+    return others.isEmpty()
+        ? Optional.empty()
+        : Optional.of(
+            Finding.warning(
+                "seeds_differ",
+                "Node %s has other names in cluster.seeds than %s, so they do not vote together."
+                    .formatted(
+                        node, String.join(", ", others.stream().map(NodeId::value).toList())),
+                "Give all nodes the same cluster.seeds, and restart those that had another list, one at a time."));
+  }
+
+  private static void logChanges(Result before, Result now) {
+    List<String> known = before.all().stream().map(Finding::kind).toList();
+    for (Finding finding : now.all()) {
+      if (!known.contains(finding.kind())) {
+        log.atLevel(finding.critical() ? Level.ERROR : Level.WARN)
+            .addKeyValue("kind", finding.kind())
+            .addKeyValue("cause", finding.cause())
+            .addKeyValue("remedy", finding.remedy())
+            .log("the self-check has found a problem");
+      }
+    }
+    if (now.withdrawn() && !before.withdrawn()) {
+      log.atWarn().log("giving up all partitions and the leadership until the self-check passes");
+    }
+    if (now.all().isEmpty() && !known.isEmpty()) {
+      log.atInfo().log("the self-check passes again");
+    }
+  }
+
+  public List<Finding> findings() {
+    return result.all();
+  }
+
+  /// Returns the finding because of which clients should not be sent to this node.
+  public Optional<Finding> unready() {
+    Result now = result;
+    return (now.withdrawn() ? now.failures() : now.notices())
+        .stream().filter(Finding::critical).findFirst();
+  }
+
+  @Override
+  public void close() {
+    closed.countDown();
+  }
+}

@@ -1,0 +1,75 @@
+package io.querator.node.check;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.querator.cluster.NodeId;
+import io.querator.cluster.link.PeerException;
+import io.querator.node.peer.message.Wire;
+import io.querator.service.stats.Finding;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.CopyOnWriteArrayList;
+import org.junit.jupiter.api.Test;
+
+/// Node c is a member, and checks every second that the seed nodes a and b can still call it.
+final class AddressRecheckTest {
+  private static final NodeId A = new NodeId("a");
+  private static final NodeId B = new NodeId("b");
+  private static final NodeId C = new NodeId("c");
+
+  private final List<NodeId> asked = new CopyOnWriteArrayList<>();
+  private volatile Set<NodeId> down = Set.of();
+  private volatile long nowNanos;
+  private final AddressCheck check =
+      new AddressCheck(C, Set.of(A, B, C), (seed, _, _, _) -> failToCallBack(seed), () -> nowNanos);
+
+  private byte[] failToCallBack(NodeId seed) {
+    asked.add(seed);
+    if (down.contains(seed)) {
+      throw new PeerException(PeerException.Kind.REFUSED, "down", null);
+    }
+    return Wire.CallBackResult.newBuilder().setError("timeout").build().toByteArray();
+  }
+
+  /// Returns the result after ten seconds in which only `callers` have called.
+  private Optional<Finding> afterCallsOf(NodeId... callers) {
+    Optional<Finding> result = Optional.empty();
+    for (int second = 0; second < 10; second++) {
+      nowNanos += Duration.ofSeconds(1).toNanos();
+      List.of(callers).forEach(check::calledBy);
+      result = check.recheck("c:2330");
+    }
+    return result;
+  }
+
+  @Test
+  void sendsNothingWhileTheSeedsCallAnyway() {
+    assertThat(afterCallsOf(A, B)).isEmpty();
+    assertThat(asked).isEmpty();
+  }
+
+  @Test
+  void onlyWarnsOfASingleSeed() {
+    Finding finding = afterCallsOf(A).orElseThrow();
+
+    assertThat(finding.critical()).isFalse();
+    assertThat(finding.cause()).contains("by node b").doesNotContain("node a");
+  }
+
+  @Test
+  void failsWhileMostSeedsCannotCall() {
+    assertThat(afterCallsOf().orElseThrow().critical()).isTrue();
+    assertThat(afterCallsOf(A, B)).isEmpty();
+  }
+
+  @Test
+  void forgetsTheFailuresOfSeedsThatAreDown() {
+    assertThat(afterCallsOf()).isPresent();
+
+    down = Set.of(A, B);
+
+    assertThat(afterCallsOf()).isEmpty();
+  }
+}
