@@ -72,7 +72,8 @@ public interface PartitionStore extends AutoCloseable {
   ///   exceeds it. At the first opening of an empty partition, the epochs up to it are reserved for
   ///   filling, as described above
   /// @return one result per partition, in no particular order
-  /// @throws StorageException.Corrupt if a partition was written by a newer version
+  /// @throws StorageException.Corrupt if the only partition was written by a newer version, is
+  ///   damaged, or has used up its epochs. One of several is [OpenResult.Failed] instead
   List<OpenResult> open(Map<PartitionKey, Epoch> highestSeen, Claim claim);
 
   /// Raises the epoch of a partition that the claim of `last` still owns. This works even if the

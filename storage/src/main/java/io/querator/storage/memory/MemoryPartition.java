@@ -6,6 +6,7 @@ import io.querator.storage.Counting.Counts;
 import io.querator.storage.Epoch;
 import io.querator.storage.Micros;
 import io.querator.storage.OpenResult;
+import io.querator.storage.PartitionKey;
 import io.querator.storage.item.CountedRows;
 import io.querator.storage.item.Due;
 import io.querator.storage.item.ItemAttributes;
@@ -98,9 +99,10 @@ final class MemoryPartition {
   }
 
   /// @param again whether the current owner is reopening the partition
-  Epoch raise(Epoch seen, Claim by, boolean again) {
+  Epoch raise(PartitionKey key, Epoch seen, Claim by, boolean again) {
+    Epoch next = Epoch.after(key, epoch.value(), seen);
     filledUpTo = epoch.equals(Epoch.NONE) && !again ? seen : Epoch.NONE;
-    epoch = new Epoch(Math.max(epoch.value(), seen.value()) + 1);
+    epoch = next;
     claim = by;
     return epoch;
   }

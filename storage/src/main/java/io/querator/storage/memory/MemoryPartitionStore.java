@@ -101,7 +101,16 @@ public final class MemoryPartitionStore implements PartitionStore {
   public List<OpenResult> open(Map<PartitionKey, Epoch> highestSeen, Claim claim) {
     synchronized (lock) {
       List<OpenResult> results = new ArrayList<>(highestSeen.size());
-      highestSeen.forEach((key, seen) -> results.add(open(key, seen, claim)));
+      highestSeen.forEach((key, seen) -> {
+        try {
+          results.add(open(key, seen, claim));
+        } catch (StorageException e) {
+          if (highestSeen.size() == 1) {
+            throw e;
+          }
+          results.add(new OpenResult.Failed(key, e));
+        }
+      });
       return results;
     }
   }
@@ -133,7 +142,7 @@ public final class MemoryPartitionStore implements PartitionStore {
   private Opened opened(
       PartitionKey key, MemoryPartition partition, Epoch seen, Claim claim, boolean again) {
     boolean historyLost = partition.epoch().compareTo(seen) < 0;
-    Epoch epoch = partition.raise(seen, claim, again);
+    Epoch epoch = partition.raise(key, seen, claim, again);
     return new Opened(
         key,
         claim,

@@ -189,7 +189,7 @@ final class Commit {
     private final boolean doubtful;
     private final Set<Long> ownTokens = new HashSet<>();
     private long number;
-    private long epoch;
+    private long lastEpoch;
     private boolean written;
 
     /// @param doubtful whether the turn may have been committed even if another owner's record is
@@ -200,7 +200,7 @@ final class Commit {
       this.turn = turn;
       this.doubtful = doubtful;
       this.number = turn.number();
-      this.epoch = holding.epoch() + 1;
+      this.lastEpoch = holding.epoch();
     }
 
     CommitResult resolve() {
@@ -247,7 +247,7 @@ final class Commit {
       if (ownTokens.contains(there.token())) {
         // Our earlier attempt, whose response was lost. Writing the next record proves it durable.
         number++;
-        epoch++;
+        lastEpoch++;
         return null;
       }
       return fenced();
@@ -276,7 +276,7 @@ final class Commit {
       }
       return takeOver.opening(
           number,
-          new Epoch(epoch).value(),
+          Epoch.after(holding.key(), lastEpoch, Epoch.NONE).value(),
           holding.format(),
           holding.claim(),
           holding.opening().base(),

@@ -59,6 +59,7 @@ import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.bson.BsonDocument;
+import org.bson.BsonInvalidOperationException;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -352,6 +353,9 @@ public final class MongoPartitionStore implements PartitionStore {
         if (collections.hasIndexes(key) || !restores.checkMissing(key)) {
           throw e;
         }
+      } catch (BsonInvalidOperationException | IllegalArgumentException e) {
+        throw new StorageException.Corrupt(
+            "the log of partition " + key + " is damaged: " + e.getMessage(), e);
       }
     }
     if (partitions.isRegistered(key)) {

@@ -70,7 +70,8 @@ final class TakeOver {
   /// @param seen the highest known epoch, which the new epoch will exceed
   /// @param again whether this is a reopening, so that `claim` may already own the partition
   /// @param now the database time, stored for diagnostics only
-  /// @throws StorageException.Corrupt if the partition was written by a newer version
+  /// @throws StorageException.Corrupt if the partition was written by a newer version, or has used
+  ///   up its epochs
   Result open(PartitionKey key, Epoch seen, Claim claim, boolean again, long now) {
     Documents documents = collections.items(key).pinnedTo(restores.uuid(key));
     PartitionLog records = new PartitionLog(documents);
@@ -85,7 +86,8 @@ final class TakeOver {
         return new Result.Stale();
       }
       long base = again ? head.open().base() : base(records, head, seen);
-      Optional<LogRecord.Open> opening = begin(records, head, base, seen, claim, now);
+      Epoch epoch = Epoch.after(key, head.state().epoch(), seen);
+      Optional<LogRecord.Open> opening = begin(records, head, base, epoch, claim, now);
       if (opening.isPresent()) {
         boolean historyLost =
             head.state().epoch() < seen.value()
@@ -180,10 +182,9 @@ final class TakeOver {
   }
 
   private Optional<LogRecord.Open> begin(
-      PartitionLog records, PartitionLog.Head head, long base, Epoch seen, Claim claim, long now) {
+      PartitionLog records, PartitionLog.Head head, long base, Epoch epoch, Claim claim, long now) {
     LogRecord.State state = head.state();
     List<End> ends = new EndsInUse(records).of(head.ends(), base);
-    Epoch epoch = new Epoch(Math.max(state.epoch(), seen.value()) + 1);
     LogRecord.Open opening =
         opening(
             head.last().number() + 1,

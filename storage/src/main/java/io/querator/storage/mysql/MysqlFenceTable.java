@@ -9,7 +9,6 @@ import io.querator.storage.sql.ConnectionPool;
 import io.querator.storage.sql.Fence;
 import io.querator.storage.sql.FenceTable;
 import io.querator.storage.sql.Raised;
-import io.querator.storage.state.LowWater;
 import java.nio.ByteBuffer;
 import java.sql.Connection;
 import java.sql.PreparedStatement;
@@ -75,11 +74,7 @@ final class MysqlFenceTable implements FenceTable {
 
   private static Fence fence(ResultSet row) throws SQLException {
     return new Fence(
-        new Epoch(row.getLong(2)),
-        row.getInt(3),
-        row.getLong(4),
-        row.getLong(5),
-        uuid(row.getBytes(6)));
+        row.getLong(2), row.getInt(3), row.getLong(4), row.getLong(5), uuid(row.getBytes(6)));
   }
 
   private static @Nullable UUID uuid(byte @Nullable [] bytes) {
@@ -107,22 +102,17 @@ final class MysqlFenceTable implements FenceTable {
     sql.add(highest.formatted("w.not_ready", tables.lowWater()));
     sql.add(" FROM ").add(tables.fence()).add(" f WHERE f.partition_key IN ").in(bits(keys));
     return sql.map(
-        connection,
-        MysqlFenceTable::key,
-        row -> new Mark(Micros.instant(row.getLong(2)), lowWater(row)));
-  }
-
-  private static LowWater lowWater(ResultSet row) throws SQLException {
-    long ready = row.getLong(3);
-    return row.wasNull() ? LowWater.NONE : new LowWater(ready, row.getLong(4));
+        connection, MysqlFenceTable::key, row -> Mark.read(Micros.instant(row.getLong(2)), row));
   }
 
   @Override
   public Map<PartitionKey, Raised> take(Map<PartitionKey, Epoch> seen, Claim claim) {
     UUID token = UUID.randomUUID();
     long[] keys = bits(seen.keySet());
-    SqlText sql = update("GREATEST(epoch, " + highestSeen(seen) + ") + 1", claim, token);
+    String next = "GREATEST(epoch, " + highestSeen(seen) + ") + 1";
+    SqlText sql = update(next, claim, token);
     sql.add(" WHERE partition_key IN ").in(keys).add(" AND format <= ").add(Fence.FORMAT);
+    sql.add(" AND epoch >= 0 AND " + next + " <= ").add(Epoch.MAX);
     sql.add(" AND dropped_at IS NULL AND (generation IS NULL OR ");
     newer(sql, claim).add(") ORDER BY partition_key LIMIT ").add(keys.length);
     raisedBy(sql, keys, token);

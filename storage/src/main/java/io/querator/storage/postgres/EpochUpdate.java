@@ -34,7 +34,7 @@ final class EpochUpdate {
           owner = ?, incarnation = ?, generation = ?, version = ?, opened_at = clock_timestamp()
         FROM patience, unnest(?, ?) AS u (partition, seen)
         WHERE f.partition = ANY (?) AND f.partition = u.partition
-          AND f.format <= ? AND f.dropped_at IS NULL
+          AND f.format <= ? AND f.dropped_at IS NULL AND f.epoch >= 0 AND greatest(f.epoch, u.seen) < ?
           AND (f.generation IS NULL OR (f.generation, f.version) < (?, ?))
         RETURNING f.epoch, f.previous_epoch, %s, f.format, f.partition
         """
@@ -59,6 +59,7 @@ final class EpochUpdate {
             epochs,
             partitions,
             Fence.FORMAT,
+            Epoch.MAX,
             claim.generation(),
             claim.version())
         .map(connection, row -> new PartitionKey(row.getLong(5)), EpochUpdate::raised);

@@ -1,6 +1,5 @@
 package io.querator.storage.postgres;
 
-import io.querator.storage.Epoch;
 import io.querator.storage.PartitionKey;
 import io.querator.storage.sql.Fence;
 import io.querator.storage.sql.Query;
@@ -55,7 +54,7 @@ final class Fences {
 
   private static Fence fence(ResultSet row) throws SQLException {
     return new Fence(
-        new Epoch(row.getLong(2)),
+        row.getLong(2),
         row.getInt(3),
         row.getLong(4),
         row.getLong(5),

@@ -3,9 +3,7 @@ package io.querator.storage.postgres;
 import io.querator.storage.PartitionKey;
 import io.querator.storage.sql.FenceTable.Mark;
 import io.querator.storage.sql.Query;
-import io.querator.storage.state.LowWater;
 import java.sql.Connection;
-import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.util.Map;
 import java.util.Set;
@@ -30,11 +28,6 @@ final class Marks {
         """
             .formatted(tables.lowWater());
     return Query.of(sql, ArrayParameter.keys(keys))
-        .map(connection, Fences::key, row -> new Mark(Times.instant(row, 2), lowWater(row)));
-  }
-
-  private static LowWater lowWater(ResultSet row) throws SQLException {
-    long ready = row.getLong(3);
-    return row.wasNull() ? LowWater.NONE : new LowWater(ready, row.getLong(4));
+        .map(connection, Fences::key, row -> Mark.read(Times.instant(row, 2), row));
   }
 }

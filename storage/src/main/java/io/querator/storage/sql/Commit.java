@@ -182,6 +182,10 @@ final class Commit {
         log.atDebug().setCause(e).log("cannot fence an unconfirmed commit; retrying");
         // A fence row that is known to be locked fails without any wait.
         Sleep.forNanos(RETRY_PAUSE_NANOS);
+      } catch (StorageException.Corrupt e) {
+        // The batch may still arrive, so the owner must not continue in this epoch.
+        errors.accept(String.valueOf(e.getMessage()));
+        break;
       }
     }
     return new Unavailable(true);

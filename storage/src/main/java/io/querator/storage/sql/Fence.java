@@ -1,7 +1,6 @@
 package io.querator.storage.sql;
 
 import io.querator.storage.Claim;
-import io.querator.storage.Epoch;
 import io.querator.storage.state.StateChanges;
 import java.util.UUID;
 import org.jspecify.annotations.Nullable;
@@ -9,9 +8,10 @@ import org.jspecify.annotations.Nullable;
 /// The stored ownership of a partition. Before the first opening, `generation` and `version` are -1
 /// and `incarnation` is null.
 ///
+/// @param epoch the stored number, which is not checked, so that a bad row can be read with others
 /// @param format version of the partition's data
 public record Fence(
-    Epoch epoch, int format, long generation, long version, @Nullable UUID incarnation) {
+    long epoch, int format, long generation, long version, @Nullable UUID incarnation) {
   /// The format of a new partition, which every released version can open.
   public static final int INITIAL_FORMAT = 1;
 

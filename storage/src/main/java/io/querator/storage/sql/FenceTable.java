@@ -5,6 +5,8 @@ import io.querator.storage.Epoch;
 import io.querator.storage.OpenResult.Opened;
 import io.querator.storage.PartitionKey;
 import io.querator.storage.state.LowWater;
+import java.sql.ResultSet;
+import java.sql.SQLException;
 import java.time.Instant;
 import java.util.Map;
 import java.util.Optional;
@@ -15,8 +17,17 @@ import java.util.Set;
 /// Each update of epochs is its own transaction. It waits for turns that have locked the row, and
 /// terminates a session that holds the lock for more than a second.
 public interface FenceTable {
-  /// The highest low-water mark of a partition, and when it was read by the database's clock.
-  record Mark(Instant databaseTime, LowWater lowWater) {}
+  /// The highest low-water mark of a partition, and when it was read by the database's clock. Its
+  /// numbers are not checked yet, so that a bad row can be read with others.
+  record Mark(Instant databaseTime, long ready, long notReady) {
+    /// Reads the third and fourth column, which are null if the partition has no mark.
+    public static Mark read(Instant databaseTime, ResultSet row) throws SQLException {
+      long ready = row.getLong(3);
+      return row.wasNull()
+          ? new Mark(databaseTime, LowWater.NONE.ready(), LowWater.NONE.notReady())
+          : new Mark(databaseTime, ready, row.getLong(4));
+    }
+  }
 
   /// Returns the fences of those partitions that exist and are not being dropped.
   Map<PartitionKey, Fence> read(Set<PartitionKey> keys);
@@ -27,9 +38,10 @@ public interface FenceTable {
   /// Returns the highest low-water mark of each partition.
   Map<PartitionKey, Mark> marks(Set<PartitionKey> keys);
 
-  /// Takes over the partitions that are unowned or owned by an older claim. This is not retried,
-  /// because a second attempt would find its own claim and be rejected as stale. With several
-  /// partitions it gives up on a lock sooner, because all of them are waiting.
+  /// Takes over the partitions that are unowned or owned by an older claim, and have an
+  /// [Epoch#after] left. This is not retried, because a second attempt would find its own claim and
+  /// be rejected as stale. With several partitions it gives up on a lock sooner, because all of
+  /// them are waiting.
   ///
   /// @param seen for each partition, an epoch that the new one must exceed
   Map<PartitionKey, Raised> take(Map<PartitionKey, Epoch> seen, Claim claim);

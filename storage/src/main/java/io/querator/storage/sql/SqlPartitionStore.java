@@ -367,7 +367,7 @@ public abstract class SqlPartitionStore implements PartitionStore {
     Set<PartitionKey> lost = new HashSet<>();
     mine.forEach((key, epoch) -> {
       Fence fence = stored.get(key);
-      if (fence == null || !fence.epoch().equals(epoch)) {
+      if (fence == null || fence.epoch() != epoch.value()) {
         lost.add(key);
       }
     });

@@ -9,6 +9,7 @@ import io.querator.storage.OpenResult.Stale;
 import io.querator.storage.PartitionKey;
 import io.querator.storage.StorageException;
 import io.querator.storage.sql.FenceTable.Mark;
+import io.querator.storage.state.LowWater;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -41,7 +42,7 @@ final class TakeOver {
     if (highestSeen.size() == 1) {
       return locks.update(
           highestSeen.keySet().iterator().next(),
-          () -> results(highestSeen, claim, fences.take(highestSeen, claim)));
+          () -> orThrow(results(highestSeen, claim, fences.take(highestSeen, claim))));
     }
     List<OpenResult> results = new ArrayList<>(highestSeen.size());
     Map<PartitionKey, Epoch> chunk = new LinkedHashMap<>();
@@ -56,6 +57,13 @@ final class TakeOver {
       results.addAll(openChunk(chunk, claim));
     }
     return results;
+  }
+
+  private static List<OpenResult> orThrow(List<OpenResult> single) {
+    if (single.getFirst() instanceof OpenResult.Failed failed) {
+      throw failed.cause();
+    }
+    return single;
   }
 
   /// If some fence rows stay locked, takes over the other partitions without them.
@@ -85,11 +93,14 @@ final class TakeOver {
     List<OpenResult> results = new ArrayList<>(seen.size());
     seen.forEach((key, epoch) -> {
       Raised epochs = raised.get(key);
-      if (epochs == null) {
-        results.add(refused(key, stored.get(key)));
-        return;
+      try {
+        results.add(
+            epochs == null
+                ? refused(key, stored.get(key), claim, epoch)
+                : opened(key, claim, epochs, epoch, found));
+      } catch (StorageException e) {
+        results.add(new OpenResult.Failed(key, e));
       }
-      results.add(opened(key, claim, epochs, epoch, found));
     });
     return results;
   }
@@ -100,9 +111,11 @@ final class TakeOver {
     for (int attempt = 0; attempt < ATTEMPTS; attempt++) {
       Fence stored = fences.read(Set.of(last.key())).get(last.key());
       if (stored == null || !stored.mayBeHeldBy(last.claim())) {
-        return refused(last.key(), stored);
+        return refused(last.key(), stored, last.claim(), last.epoch());
       }
-      Optional<Raised> raised = locks.update(last.key(), () -> fences.raise(last, stored.epoch()));
+      requireNextEpoch(last.key(), stored, last.epoch());
+      Optional<Raised> raised =
+          locks.update(last.key(), () -> fences.raise(last, new Epoch(stored.epoch())));
       if (raised.isPresent()) {
         watch.saw(raised.get().server());
         Map<PartitionKey, Mark> found = fences.marks(Set.of(last.key()));
@@ -119,7 +132,11 @@ final class TakeOver {
     return stored != null && stored.mayBeHeldBy(last.claim());
   }
 
-  private static OpenResult refused(PartitionKey key, @Nullable Fence stored) {
+  /// Explains why a partition's epoch was not raised.
+  ///
+  /// @throws StorageException.Corrupt if no claim can take the partition over
+  private static OpenResult refused(
+      PartitionKey key, @Nullable Fence stored, Claim claim, Epoch seen) {
     if (stored == null) {
       return new Missing(key);
     }
@@ -129,7 +146,14 @@ final class TakeOver {
               .formatted(key, stored.format(), Fence.FORMAT),
           null);
     }
+    if (stored.mayBeHeldBy(claim)) {
+      requireNextEpoch(key, stored, seen);
+    }
     return new Stale(key);
+  }
+
+  private static void requireNextEpoch(PartitionKey key, Fence stored, Epoch seen) {
+    var _ = Epoch.after(key, stored.epoch(), seen);
   }
 
   private static Opened opened(
@@ -145,11 +169,20 @@ final class TakeOver {
         claim,
         epochs.now(),
         mark.databaseTime(),
-        mark.lowWater(),
+        lowWater(key, mark),
         historyLost,
         false,
         epochs.format() >= Fence.STATE_FORMAT,
         epochs.server());
+  }
+
+  private static LowWater lowWater(PartitionKey key, Mark mark) {
+    try {
+      return new LowWater(mark.ready(), mark.notReady());
+    } catch (IllegalArgumentException e) {
+      throw new StorageException.Corrupt(
+          "the low-water mark of partition " + key + " is damaged: " + e.getMessage(), e);
+    }
   }
 
   /// Marks a partition as dropped, which fences its owner permanently.

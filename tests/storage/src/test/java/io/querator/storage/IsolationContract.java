@@ -15,6 +15,7 @@ import io.querator.storage.catalog.PartitionRecord;
 import io.querator.storage.catalog.QueueDefinition;
 import io.querator.storage.catalog.QueueRecord;
 import io.querator.storage.item.PositionRange;
+import io.querator.storage.state.LowWater;
 import java.sql.SQLException;
 import java.time.Duration;
 import java.time.Instant;
@@ -28,6 +29,8 @@ import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /// A table or row that another client has locked or dropped stops only its own partition.
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
@@ -163,6 +166,59 @@ public abstract class IsolationContract {
               "fence row .*q_" + locked + "`? is locked by " + blockerPattern());
     }
     assertThat(takeOver(Stream.of(locked), 2)).singleElement().isInstanceOf(Opened.class);
+  }
+
+  /// Versions up to 0.6.0 went on raising an epoch beyond the last one.
+  @ParameterizedTest
+  @CsvSource({
+    "epoch = 8388700, has used up its epochs",
+    "epoch = -5, has the invalid epoch -5",
+    "format = 99, has format 99"
+  })
+  void takesOverOtherPartitionsThanOneWithABadFenceRow(String change, String message)
+      throws SQLException {
+    List<PartitionKey> keys = partitions(3).stream().map(Opened::key).toList();
+    PartitionKey bad = keys.getFirst();
+    try (Rival rival = rival()) {
+      rival.execute("UPDATE fence SET %s WHERE name = '%s'".formatted(change, bad));
+      rival.commit();
+    }
+
+    List<OpenResult> results = takeOver(keys.stream(), 2);
+
+    assertOnlyFailure(results, bad, message);
+    assertThat(
+            store.superseded(
+                keys.stream().collect(Collectors.toMap(key -> key, _ -> new Epoch(2)))))
+        .containsExactly(bad);
+  }
+
+  @Test
+  void takesOverOtherPartitionsThanOneWithABadLowWaterMark() throws SQLException {
+    List<Opened> opened = partitions(3);
+    Opened bad = opened.getFirst();
+    commit(batch(bad).lowWater(new LowWater(4_711, Long.MIN_VALUE)));
+    try (Rival rival = rival()) {
+      rival.execute("UPDATE low_water SET not_ready = 7 WHERE ready = 4711");
+      rival.commit();
+    }
+
+    List<OpenResult> results = takeOver(opened.stream().map(Opened::key), 2);
+
+    assertOnlyFailure(results, bad.key(), "low water out of range");
+  }
+
+  private void assertOnlyFailure(List<OpenResult> results, PartitionKey bad, String message) {
+    assertThat(results).hasSize(3);
+    for (OpenResult result : results) {
+      if (result.key().equals(bad)) {
+        assertThat(((OpenResult.Failed) result).cause())
+            .isInstanceOf(StorageException.Corrupt.class)
+            .hasMessageContaining(message);
+      } else {
+        assertServes((Opened) result);
+      }
+    }
   }
 
   @Test

@@ -125,6 +125,48 @@ abstract class OwnershipContract extends ContractPart {
   }
 
   @Test
+  void aPartitionThatHasUsedUpItsEpochsFailsAlone() {
+    PartitionKey usedUp = created();
+    PartitionKey healthy = created();
+    Epoch lastButOne = new Epoch(Epoch.MAX - 1);
+    Opened last = (Opened) store().open(Map.of(usedUp, lastButOne), claim(1)).getFirst();
+    committed(batch(last).items(item(last, 1)));
+
+    List<OpenResult> results =
+        store().open(Map.of(usedUp, Epoch.NONE, healthy, Epoch.NONE), claim(2));
+
+    assertThat(results)
+        .satisfiesExactlyInAnyOrder(
+            result ->
+                assertThat(result).isInstanceOf(Opened.class).returns(healthy, OpenResult::key),
+            result ->
+                assertThat(result)
+                    .isInstanceOfSatisfying(
+                        OpenResult.Failed.class,
+                        failed ->
+                            assertThat(failed.cause())
+                                .hasMessageContaining(usedUp + " has used up its epochs")));
+    assertThatThrownBy(() -> open(store(), usedUp, claim(3)))
+        .isInstanceOf(StorageException.Corrupt.class);
+    assertThatThrownBy(() -> store().reopen(last)).isInstanceOf(StorageException.Corrupt.class);
+    assertThat(store().superseded(Map.of(usedUp, last.epoch()))).isEmpty();
+    assertThat(all(last)).hasSize(1);
+    store().drop(usedUp);
+    assertThat(open(store(), usedUp, claim(4))).isEqualTo(new Missing(usedUp));
+  }
+
+  @Test
+  void doesNotOpenAPartitionAboveTheLastEpoch() {
+    PartitionKey key = created();
+
+    assertThatThrownBy(() -> store().open(Map.of(key, new Epoch(Epoch.MAX)), claim(1)))
+        .isInstanceOf(StorageException.Corrupt.class)
+        .hasMessageContaining("has used up its epochs");
+
+    assertThat(opened(key, 1).epoch()).isEqualTo(new Epoch(1));
+  }
+
+  @Test
   @Tag("long")
   void findsTheEmptyAmongManyPartitions() {
     Set<PartitionKey> empty = new HashSet<>();

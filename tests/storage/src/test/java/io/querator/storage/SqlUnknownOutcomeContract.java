@@ -178,4 +178,16 @@ public abstract class SqlUnknownOutcomeContract extends UnknownOutcomeContract {
     assertThat(store.superseded(Map.of(raised.key(), raised.epoch()))).isEmpty();
     assertThat(commit(batch(raised).items(item(raised, 10)).build())).isInstanceOf(Committed.class);
   }
+
+  @Test
+  void theOutcomeStaysUnknownIfNoEpochIsLeftToFenceTheTurn() {
+    Epoch lastButOne = new Epoch(Epoch.MAX - 1);
+    opened = (Opened) store.open(Map.of(opened.key(), lastButOne), claim(2)).getFirst();
+    proxy.arm(CutProxy.Fault.LOSE_ANSWER, "marker");
+
+    CommitResult result = commit(batch(opened).items(item(opened, 10, "marker")).build());
+
+    assertThat(result).isEqualTo(new Unavailable(true));
+    assertThat(store.takeCommitError(opened.key()).orElseThrow()).contains("used up its epochs");
+  }
 }

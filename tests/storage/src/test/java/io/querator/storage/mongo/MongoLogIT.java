@@ -16,6 +16,7 @@ import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.assertj.core.api.Assertions.tuple;
 import static org.awaitility.Awaitility.await;
 
 import com.mongodb.client.model.Filters;
@@ -29,6 +30,7 @@ import io.querator.storage.CommitResult.Reason;
 import io.querator.storage.CommitResult.Refused;
 import io.querator.storage.Counting;
 import io.querator.storage.Epoch;
+import io.querator.storage.OpenResult;
 import io.querator.storage.OpenResult.Opened;
 import io.querator.storage.PartitionKey;
 import io.querator.storage.StorageException;
@@ -352,6 +354,21 @@ final class MongoLogIT {
     assertThatThrownBy(this::takeOver)
         .isInstanceOf(StorageException.Corrupt.class)
         .hasMessageContaining("has format 6, this version knows up to 5");
+  }
+
+  @Test
+  void opensOtherPartitionsThanOneWithADamagedLogRecord() {
+    PartitionKey healthy = PartitionKey.random(random);
+    store.create(healthy);
+    raw.update(Filters.eq("owner", claim(1).owner()), Updates.set("epoch", "one"));
+
+    List<OpenResult> results =
+        store.open(Map.of(key, Epoch.NONE, healthy, Epoch.NONE), claim(++version));
+
+    assertThat(results)
+        .extracting(OpenResult::key, Object::getClass)
+        .containsExactlyInAnyOrder(
+            tuple(key, OpenResult.Failed.class), tuple(healthy, Opened.class));
   }
 
   @Test
