@@ -11,6 +11,7 @@ import type { ErrorRules } from "./error-rules.js";
 import type { QueueSettings } from "./queue-settings.js";
 import { Records } from "./records.js";
 import { StepErrors } from "./step-errors.js";
+import { Turns } from "./turns.js";
 
 /** How steps reach the node, the clock and the log. */
 export interface StepLinks {
@@ -32,6 +33,7 @@ export class StepContext {
   readonly errors: ErrorRules;
   readonly values = new CheckedValues(this);
   readonly awaits = new Awaits(this);
+  readonly turns = new Turns();
   /** Each `Reject` that a step or wait has thrown. */
   readonly rejections = new WeakSet<object>();
   /** Whether the rules of 0.6 apply. */

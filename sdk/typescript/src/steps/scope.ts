@@ -12,6 +12,8 @@ export const PREFIX = {
   woken: "querator:woken:",
   parts: "querator:parts:",
   taken: "querator:taken:",
+  ended: "querator:ended:",
+  received: "querator:received:",
   fields: "querator:fields:",
   loop: "querator:loop:",
   round: "querator:round:",

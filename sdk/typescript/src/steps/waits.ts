@@ -42,11 +42,14 @@ export class Waits {
     await this.context.prepare(name);
     const isNew = !records.steps.has(branches.scope.storedName(name));
     const deadline = await this.#deadlineOf(name, ms);
+    let isWoken: unknown;
     if (signal !== undefined) {
-      return this.#remember(prefixed(PREFIX.woken, name), () => this.#arrives(signal, deadline, isNew));
+      isWoken = await this.#remember(prefixed(PREFIX.woken, name), () => this.#arrives(signal, deadline, isNew));
+    } else if (links.now() < deadline) {
+      throw await this.#suspend([], deadline);
     }
-    if (links.now() < deadline) throw await this.#suspend([], deadline);
-    return undefined;
+    await this.#end(prefixed(PREFIX.ended, name));
+    return isWoken;
   }
 
   async waitFor(name: string, options: WaitOptions): Promise<unknown> {
@@ -58,6 +61,7 @@ export class Waits {
     await this.context.prepare(name);
     const signal = await this.#firstSignal([name], options.timeoutMs);
     await this.#take(name);
+    await this.#end(prefixed(PREFIX.received, name));
     if (signal) return this.#decode(signal, options);
     if ("default" in options) return options.default;
     throw new TimedOut(`the signal '${name}' did not arrive in time`);
@@ -73,6 +77,7 @@ export class Waits {
     await this.context.prepare(step);
     const name = await this.#remember(step, async () => (await this.#firstSignal(names, options.timeoutMs))?.name);
     for (const taken of typeof name === "string" ? [name] : names) await this.#take(taken);
+    await this.#end(prefixed(PREFIX.ended, step));
     if (typeof name !== "string") throw new TimedOut(`none of the signals ${names.join(", ")} arrived in time`);
     return { name, value: valueOf(this.context.records.signals.get(name)!) };
   }
@@ -127,6 +132,22 @@ export class Waits {
     throw branches.reject(
       `the signal '${signal}' is used twice: round ${owner} has already taken it; ${SIGNAL_ADVICE}`,
     );
+  }
+
+  /**
+   * Resolves when it is the turn of a wait that is over. A signal or a deadline does not say when the handler saw it, so the
+   * record `name` stores that position if other calls are under way.
+   */
+  async #end(name: string): Promise<void> {
+    const { branches, records, turns, isCurrent } = this.context;
+    if (!isCurrent) return;
+    const address = branches.scope.address(name);
+    if (!records.steps.has(address.name)) {
+      await turns.take(Infinity);
+      if (branches.runningCount === 1 || branches.halt || records.isFull(branches.runningCount)) return;
+      await records.write({ ...address, value: "false" });
+    }
+    await turns.take(records.positionOf(address.name));
   }
 
   #decode(signal: Checkpoint, options: WaitOptions): unknown {

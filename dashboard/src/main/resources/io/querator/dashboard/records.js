@@ -38,7 +38,7 @@ const isInternal = ({ type, name, value = '' }) =>
   type === 'step'
     ? name === 'querator:unreadable' ||
       name === 'querator:stray' ||
-      name.startsWith('querator:fields:') ||
+      /^querator:(fields|ended|received):/.test(name) ||
       (name.startsWith('deadline:') && isTime(value)) ||
       (name.startsWith('first:') && (value === 'null' || (value.startsWith('"') && name.includes(parsed(value)))))
     : type === 'taken' || type === 'parts' || (type === 'failed' && value === 'null');
