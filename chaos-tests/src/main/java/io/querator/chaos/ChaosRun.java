@@ -102,7 +102,7 @@ public final class ChaosRun {
                 options.storage(),
                 options.second(),
                 options.nodes(),
-                options.features(),
+                options.features(processes.areReal()),
                 options.namespaces() ? Namespace::new : () -> Host.SHARED);
         History history = new History(historyFile, outages::take)) {
       work(cluster, history);
@@ -170,7 +170,8 @@ public final class ChaosRun {
                     options.report().resolve("workers"),
                     history,
                     startNanos);
-        Tasks examining = new Tasks()) {
+        Tasks examining = new Tasks();
+        Tasks counting = new Tasks()) {
       workload.prepare();
       Examiner examiner = new Examiner(cluster, options.jars().later(), history, clock);
       Mistakes mistakes = new Mistakes(cluster, examiner, history, clock, progress);
@@ -200,8 +201,12 @@ public final class ChaosRun {
       Watcher watcher = new Watcher(cluster, history, clock);
       FutureTask<Boolean> watching = new FutureTask<>(() -> watch(watcher, workload, end), true);
       Thread.ofVirtual().name("watch").start(watching);
+      CountDownLatch drained = new CountDownLatch(1);
+      if (processes.areReal()) {
+        counting.start(() -> new Compactions(cluster, history, clock).watch(drained));
+      }
       // Older versions do not report the causes of outages.
-      if (!options.jars().isMixed() && processes.allowsCommands()) {
+      if (!options.jars().isMixed() && processes.areReal()) {
         examining.start(() -> examiner.watch(outages, end));
       }
       try {
@@ -251,6 +256,8 @@ public final class ChaosRun {
       if (examiner.hasExaminedAnOutage()) {
         examiner.examineRepair();
       }
+      drained.countDown();
+      counting.finish();
       watcher.recordLosses();
       watcher.recordLastFailovers();
     }

@@ -159,8 +159,12 @@ public record Options(
     return !(storage instanceof Storage.Replicated) && !jars.isMixed() && !namespaces;
   }
 
-  Set<NodeFeature> features() {
+  /// @param realProcesses whether the nodes take JVM options
+  Set<NodeFeature> features(boolean realProcesses) {
     Set<NodeFeature> features = new HashSet<>();
+    if (realProcesses) {
+      features.add(NodeFeature.SMALL_RAFT_FILES);
+    }
     if (orders > 0) {
       features.add(route.pgpool() ? NodeFeature.PGPOOL_OUTBOX : NodeFeature.OUTBOX);
     }

@@ -47,6 +47,8 @@ class ChaosIT {
     System.out.println(report);
     assertThat(report.required("violations").asInt()).isZero();
     assertThat(report.path("items").asLong()).isPositive();
+    assertThat(report.path("compactions").asInt())
+        .isGreaterThanOrEqualTo(arguments.contains("--upgrade-from") ? 0 : 3);
     assertThat(report.path("bursts").asLong()).isPositive();
     assertThat(
             History.read(Path.of(report.path("report").asText()).resolveSibling("history.jsonl"))

@@ -131,9 +131,9 @@ class OptionsTest {
 
   @Test
   void routeOrdersThroughPgpoolOrATopic() {
-    assertThat(of("--load 0 --orders 7 --pgpool").features())
+    assertThat(of("--load 0 --orders 7 --pgpool").features(false))
         .containsOnly(NodeFeature.PGPOOL_OUTBOX);
-    assertThat(of("--load 0 --orders 7 --topic").features())
+    assertThat(of("--load 0 --orders 7 --topic").features(false))
         .containsOnly(NodeFeature.OUTBOX, NodeFeature.PUSH);
     assertThatThrownBy(() -> of("--quick --pgpool")).hasMessageContaining("need --orders");
     assertThatThrownBy(() -> of("--topic --namespaces")).hasMessageContaining("--topic cannot");
@@ -211,7 +211,8 @@ class OptionsTest {
             "lock-table",
             "jump-clock",
             "rotate-password");
-    assertThat(options.features()).contains(NodeFeature.MAINTENANCE);
+    assertThat(options.features(true))
+        .contains(NodeFeature.MAINTENANCE, NodeFeature.SMALL_RAFT_FILES);
   }
 
   @ParameterizedTest

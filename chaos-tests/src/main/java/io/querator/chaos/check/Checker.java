@@ -51,6 +51,7 @@ public final class Checker {
     violations.addAll(StateRules.check(evidence));
     violations.addAll(Linearizability.check(evidence));
     violations.addAll(RollbackRules.check(recorded));
+    violations.addAll(CompactionRule.check(recorded));
     List<Findings> operations = new ArrayList<>(DiagnosisRules.check(recorded, evidence));
     operations.addAll(ServiceRules.check(history));
     operations.forEach(findings -> violations.addAll(findings.violations()));

@@ -126,7 +126,7 @@ final class Evidence {
       case Entry.Subscriber _ -> {} // see SubscriberRule
       case Entry.Backlog _ -> {} // see BacklogRule
       case Entry.Change _ -> {} // only counted in the report
-      case Entry.Operations _ -> {} // see DiagnosisRules and ServiceRules
+      case Entry.Operations _ -> {} // see DiagnosisRules, ServiceRules and CompactionRule
       case Entry.Workflow _ -> {} // see WorkflowEvidence
       case Entry.JobControl _ -> {} // see JobEvidence
     }

@@ -101,6 +101,9 @@ public enum Rule {
   /// partition and a cause, and `cluster_partitions_not_serving` is above 0 on some node. During
   /// `lock-table`, the cause mentions the lock.
   AN_OUTAGE_IS_DIAGNOSED,
+  /// On average, a seed node compacts its Raft log at least every 30 s, apart from its first 20 s
+  /// and from the time in which the log cannot grow.
+  THE_RAFT_LOG_IS_COMPACTED,
   /// Within 30 s of a repair, `doctor` exits with 0, and the metric is 0 on all nodes.
   A_HEALED_CLUSTER_IS_QUIET,
   /// A locked table or a misconfigured node does not keep other nodes from serving other

@@ -58,6 +58,7 @@ public final class Cluster implements AutoCloseable {
   private static final Duration STOP = Duration.ofSeconds(60);
   private static final Duration ASK = Duration.ofSeconds(1);
   private static final int SECRET_BYTES = 16;
+  private static final int RAFT_FILE_BYTES = 1_024;
   private static final String FIRST = "first";
   private static final String SECOND = "second";
   private static final String FENCED = "queue_commits_fenced_total";
@@ -80,6 +81,7 @@ public final class Cluster implements AutoCloseable {
   private final Map<String, Integer> peerPorts = new TreeMap<>();
 
   private final List<String> seeds = new ArrayList<>();
+  private final Map<String, AgingSeed> agingSeeds = new ConcurrentSkipListMap<>();
   private final HostSource hostSource;
   private final Map<String, Host> hosts = new ConcurrentHashMap<>();
   private final Map<String, NodeLog> logs = new TreeMap<>();
@@ -96,6 +98,11 @@ public final class Cluster implements AutoCloseable {
 
   /// A line in which a node logs that the database has lost commits.
   public record LossLine(String node, String line) {}
+
+  /// The process of a seed node with [NodeFeature#SMALL_RAFT_FILES].
+  ///
+  /// @param raft the folder of its Raft log
+  public record AgingSeed(String name, NodeChild process, Path raft) {}
 
   /// Makes the machine of a node.
   @FunctionalInterface
@@ -174,6 +181,11 @@ public final class Cluster implements AutoCloseable {
 
   public boolean isSeed(String name) {
     return seeds.contains(name);
+  }
+
+  /// The running seed nodes that use small Raft log files.
+  public List<AgingSeed> agingSeeds() {
+    return agingSeeds.values().stream().filter(seed -> seed.process().isAlive()).toList();
   }
 
   public Database database() {
@@ -312,10 +324,16 @@ public final class Cluster implements AutoCloseable {
             lossLines.add(new LossLine(name, line));
           }
         };
-    nodes.put(
-        name,
+    // The older version of an upgrade may not know the property.
+    boolean ages = features.contains(NodeFeature.SMALL_RAFT_FILES) && jar.equals(jars.later());
+    List<String> jvm = ages ? List.of("-Dquerator.raft-file-bytes=" + RAFT_FILE_BYTES) : List.of();
+    NodeChild node =
         processes.startNode(
-            new Processes.NodeLaunch(name, jar, host(name).prefix(), settings, output)));
+            new Processes.NodeLaunch(name, jar, host(name).prefix(), jvm, settings, output));
+    nodes.put(name, node);
+    if (ages && isSeed(name)) {
+      agingSeeds.put(name, new AgingSeed(name, node, processes.home(name).resolve("raft")));
+    }
   }
 
   private void removeEarlierLogs() throws IOException {

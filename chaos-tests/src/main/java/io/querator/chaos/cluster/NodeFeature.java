@@ -9,5 +9,8 @@ public enum NodeFeature {
   /// The nodes read their database password from a file, and the cluster offers [Maintenance].
   MAINTENANCE,
   /// The nodes may push items to 127.0.0.1.
-  PUSH
+  PUSH,
+  /// The nodes begin a new Raft log file after a few entries, so that they compact their logs as
+  /// often as Atomix allows.
+  SMALL_RAFT_FILES
 }

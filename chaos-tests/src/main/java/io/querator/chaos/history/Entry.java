@@ -47,6 +47,7 @@ import org.jspecify.annotations.Nullable;
   @JsonSubTypes.Type(value = Entry.Change.class, name = "change"),
   @JsonSubTypes.Type(value = Diagnosis.class, name = "diagnosis"),
   @JsonSubTypes.Type(value = ServiceCheck.class, name = "service-check"),
+  @JsonSubTypes.Type(value = SeedUptime.class, name = "seed-uptime"),
   @JsonSubTypes.Type(value = WorkflowStart.class, name = "workflow"),
   @JsonSubTypes.Type(value = Attempt.class, name = "attempt"),
   @JsonSubTypes.Type(value = WaitAnswer.class, name = "wait"),
@@ -369,7 +370,7 @@ public sealed interface Entry {
   }
 
   /// The entries that compare the cluster's behavior with what an operator expects.
-  sealed interface Operations extends Entry permits Diagnosis, ServiceCheck {
+  sealed interface Operations extends Entry permits Diagnosis, SeedUptime, ServiceCheck {
     Span span();
   }
 

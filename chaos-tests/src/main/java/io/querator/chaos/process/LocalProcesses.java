@@ -42,6 +42,7 @@ public final class LocalProcesses implements Processes {
     }
     List<String> jvm = new ArrayList<>(JVM);
     jvm.addAll(List.of("-Xmx256m", "-Dquerator.clock-offset-file=" + clock));
+    jvm.addAll(launch.jvm());
     List<String> program = List.of("-jar", launch.jar().toString());
     Consumer<String> output = ServerLogs.lines("node " + launch.name()).andThen(launch.output());
     ChildNode node =
@@ -80,7 +81,7 @@ public final class LocalProcesses implements Processes {
   }
 
   @Override
-  public boolean allowsCommands() {
+  public boolean areReal() {
     return true;
   }
 

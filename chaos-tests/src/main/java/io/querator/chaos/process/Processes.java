@@ -9,12 +9,14 @@ import java.util.function.Consumer;
 /// Starts the processes of one run.
 public interface Processes extends AutoCloseable {
   /// @param prefix a command that runs the node on its host
+  /// @param jvm further options for its JVM
   /// @param settings environment variables
   /// @param output gets each line that the node prints
   record NodeLaunch(
       String name,
       Path jar,
       List<String> prefix,
+      List<String> jvm,
       Map<String, String> settings,
       Consumer<String> output) {}
 
@@ -39,8 +41,9 @@ public interface Processes extends AutoCloseable {
   /// Returns a port on which a node can listen across its restarts.
   int freePort() throws IOException;
 
-  /// Whether commands of the packaged program, such as `doctor`, can reach the nodes.
-  boolean allowsCommands();
+  /// Whether the nodes are processes of the operating system. Only then do they take JVM options,
+  /// and commands such as `doctor` can reach them.
+  boolean areReal();
 
   /// Ends the remaining nodes, and removes the [#directory].
   @Override

@@ -3,6 +3,7 @@ package io.querator.chaos.report;
 import io.querator.chaos.check.Checker;
 import io.querator.chaos.history.Entry;
 import io.querator.chaos.history.Result;
+import io.querator.chaos.history.SeedUptime;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
@@ -20,6 +21,7 @@ import org.jspecify.annotations.Nullable;
 /// @param ranOut deliveries that follow a lease which ran out
 /// @param refused calls that were answered with 454, or could not reach a node
 /// @param unknown calls whose outcome nobody knows
+/// @param compactions of the Raft log, added up over the seed nodes
 /// @param overrun seconds from the end of a call's request timeout to that of the call, at the most
 public record Figures(
     long calls,
@@ -31,6 +33,7 @@ public record Figures(
     long unknown,
     long bursts,
     int faults,
+    int compactions,
     int violations,
     double overrun,
     OrderCounts orders,
@@ -65,6 +68,7 @@ public record Figures(
         counter.unknown,
         verdict.bursts(),
         faults.size(),
+        history.stream().mapToInt(one -> one instanceof SeedUptime up ? up.compactions() : 0).sum(),
         verdict.violations().size(),
         verdict.overrunNanos() / NANOS_PER_SECOND,
         OrderCounts.of(history),
@@ -184,11 +188,12 @@ public record Figures(
   public String toString() {
     return String.format(
         Locale.ROOT,
-        "%d violations; %d faults, %d calls, %d items, %d deliveries (%d given back, %d after a"
-            + " lease that ran out), %d calls refused, %d unknown, %d bursts, calls ended %.1f s"
-            + " after their time at the most%s%s",
+        "%d violations; %d faults, %d Raft log compactions, %d calls, %d items, %d deliveries"
+            + " (%d given back, %d after a lease that ran out), %d calls refused, %d unknown,"
+            + " %d bursts, calls ended %.1f s after their time at the most%s%s",
         violations,
         faults,
+        compactions,
         calls,
         items,
         deliveries,

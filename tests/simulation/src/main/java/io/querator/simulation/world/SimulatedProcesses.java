@@ -75,7 +75,7 @@ public final class SimulatedProcesses implements Processes {
   }
 
   @Override
-  public boolean allowsCommands() {
+  public boolean areReal() {
     return false;
   }
 
