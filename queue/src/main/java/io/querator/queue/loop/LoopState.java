@@ -24,13 +24,12 @@ import org.slf4j.LoggerFactory;
 /// A partition serves once it is loaded. While its storage is unavailable it is failing, and is
 /// reopened with back-off. It closes when it has been moved or deleted, or when the node stops.
 final class LoopState {
-  private static final long REOPEN_MIN_MICROS = 250_000;
-  private static final long REOPEN_MAX_MICROS = 1_000_000;
   private static final Logger log = LoggerFactory.getLogger(LoopState.class);
 
   final CurrentMemory current;
   final HistoryCheck history;
   final RecentErrors errors;
+  final ReopenBackoff backoff;
 
   QueueSettings settings;
 
@@ -45,7 +44,6 @@ final class LoopState {
   private final StatsPublisher publisher;
   private Status status = Status.OPENING;
   private long reopenAt;
-  private long reopenDelay = REOPEN_MIN_MICROS;
 
   LoopState(
       PartitionKey key,
@@ -66,6 +64,7 @@ final class LoopState {
     this.context = context;
     history = new HistoryCheck(store);
     errors = new RecentErrors(context.clock());
+    backoff = new ReopenBackoff(current.opened().epoch());
   }
 
   Status status() {
@@ -134,7 +133,6 @@ final class LoopState {
       return false;
     }
     status = Status.SERVING;
-    reopenDelay = REOPEN_MIN_MICROS;
     maintenance.restart(current.get(), now());
     publish();
     return true;
@@ -234,8 +232,7 @@ final class LoopState {
     }
     current.discard();
     status = Status.FAILING;
-    reopenAt = now() + reopenDelay;
-    reopenDelay = Math.min(REOPEN_MAX_MICROS, reopenDelay * 2);
+    reopenAt = now() + backoff.nextDelayMicros(current.opened().epoch());
     publish();
     refuseWaiting(Reason.FAILING);
   }

@@ -438,18 +438,30 @@ public final class PartitionLoop {
     }
     Batch batch = batch(turn);
     long committing = System.nanoTime();
-    CommitResult result =
-        turn.changes().isTooLarge()
-            ? new CommitResult.Refused(
-                current.opened().epoch(),
-                CommitResult.Reason.TOO_LARGE,
-                "the items that these reports wake are too large for one commit")
-            : commit(store, batch);
+    CommitResult result;
+    try {
+      result =
+          turn.changes().isTooLarge()
+              ? new CommitResult.Refused(
+                  current.opened().epoch(),
+                  CommitResult.Reason.TOO_LARGE,
+                  "the items that these reports wake are too large for one commit")
+              : commit(store, batch);
+    } catch (StorageException e) {
+      // An error such as a missing privilege lasts until an operator acts, so it needs a back-off.
+      budget.end();
+      state.history.mayHaveCommitted(memory, batch);
+      releaseWaiters();
+      state.totals = totalsBefore;
+      fail(commands, true, e);
+      return;
+    }
     budget.end();
     long commitNanos = System.nanoTime() - committing;
     if (result instanceof CommitResult.Committed committed) {
       commits = commits().plus(CommitTimes.of(commitNanos));
       state.errors.committed(commitNanos);
+      state.backoff.committed(committed.epoch());
       notifyWatches(turn, began, committing, commitNanos);
       state.history.committed(memory, batch);
       budget.committed(turn.changes().bytes());
@@ -702,6 +714,10 @@ public final class PartitionLoop {
       fail(commands, false, null);
     } else {
       commands.getFirst().refuseData(refused.message());
+      // On MongoDB, each refusal uses up an epoch.
+      if (state.backoff.isSavingEpochs(refused.epoch())) {
+        fail(List.of(), false, null);
+      }
     }
   }
 
