@@ -203,7 +203,7 @@ public interface PartitionStore extends AutoCloseable {
     return Optional.empty();
   }
 
-  /// Returns the risky settings of the database, as of the last check. Does not block.
+  /// Returns the risks in the database's settings and state, as of the last check. Does not block.
   default List<SetupRisk> setupRisks() {
     return List.of();
   }

@@ -5,6 +5,7 @@ import io.querator.storage.url.Tls;
 import java.io.FileNotFoundException;
 import java.security.GeneralSecurityException;
 import java.sql.SQLException;
+import java.util.Set;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 import org.postgresql.util.PSQLException;
@@ -32,6 +33,10 @@ final class PostgresErrors implements SqlErrors {
   private static final Pattern POOLER_REFUSAL =
       Pattern.compile("authentication failed|does not exist|no such (user|database)");
 
+  /// The server's functions that refuse new ids to avoid a wraparound.
+  private static final Set<String> WRAPAROUND_ROUTINES =
+      Set.of("GetNewTransactionId", "GetNewMultiXactId");
+
   @Override
   public Meaning meaning(SQLException error) {
     String state = state(error);
@@ -47,13 +52,22 @@ final class PostgresErrors implements SqlErrors {
   private static Meaning byClass(SQLException error, String state) {
     return switch (state.length() < 2 ? "" : state.substring(0, 2)) {
       case "22", "23" -> Meaning.DATA;
-      case "54" -> Meaning.TOO_LARGE;
+      case "54" -> isWraparound(error) ? Meaning.NOT_EXECUTED : Meaning.TOO_LARGE;
       case "40", "53", "55" -> Meaning.NOT_EXECUTED;
       case "08", "57", "58" -> Meaning.UNKNOWN;
       case "25", "28", "26", "42", "0A", "3D", "3F", "XX" ->
           isFromServer(error) ? Meaning.SETUP : Meaning.UNKNOWN;
       default -> Meaning.UNKNOWN;
     };
+  }
+
+  /// Whether the server refuses to write until it has been vacuumed. This error has the same
+  /// SQLSTATE as a row that is too large, and its text depends on the version and on `lc_messages`.
+  private static boolean isWraparound(SQLException error) {
+    return error instanceof PSQLException e
+        && e.getServerErrorMessage() instanceof ServerErrorMessage message
+        && message.getRoutine() instanceof String routine
+        && WRAPAROUND_ROUTINES.contains(routine);
   }
 
   /// Whether the server itself sent this error, and aborted only the statement and not the session.

@@ -11,6 +11,7 @@ import io.querator.storage.catalog.Catalogue;
 import io.querator.storage.postgres.check.BackupLocks;
 import io.querator.storage.postgres.check.Publications;
 import io.querator.storage.postgres.check.ReadOnlySetting;
+import io.querator.storage.postgres.check.Wraparound;
 import io.querator.storage.sql.ConnectionPool;
 import io.querator.storage.sql.Hosts;
 import io.querator.storage.sql.ServerWatch;
@@ -173,7 +174,8 @@ public final class PostgresPartitionStore extends SqlPartitionStore {
   private List<SetupRisk> readSetupRisks(Connection connection) throws SQLException {
     return Stream.of(
             BackupLocks.read(connection, tables.schema()).problem(),
-            ReadOnlySetting.override(connection))
+            ReadOnlySetting.override(connection),
+            Wraparound.risk(connection))
         .flatMap(Optional::stream)
         .toList();
   }

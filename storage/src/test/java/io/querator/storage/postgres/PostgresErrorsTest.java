@@ -42,6 +42,18 @@ final class PostgresErrorsTest {
   }
 
   @Test
+  void tellsAWraparoundFromALimitOfTheDataInAnyLanguage() {
+    assertThat(limitExceededIn("GetNewTransactionId")).isEqualTo(NOT_EXECUTED);
+    assertThat(limitExceededIn("GetNewMultiXactId")).isEqualTo(NOT_EXECUTED);
+    assertThat(limitExceededIn("index_form_tuple_context")).isEqualTo(TOO_LARGE);
+  }
+
+  private static SqlErrors.Meaning limitExceededIn(String routine) {
+    String fields = "SFEHLER\0VERROR\0C54000\0Meine Meldung\0R" + routine + "\0";
+    return PostgresDialect.ERRORS.meaning(new PSQLException(new ServerErrorMessage(fields)));
+  }
+
+  @Test
   void doesNotKnowAfterTheEndOfASession() {
     for (String state : new String[] {"57P01", "57P02", "57P03", "08006", "58030", "40003"}) {
       assertThat(error(state)).as(state).isEqualTo(UNKNOWN);

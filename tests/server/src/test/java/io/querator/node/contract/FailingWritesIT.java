@@ -5,8 +5,14 @@ import static org.awaitility.Awaitility.await;
 
 import io.querator.client.Call;
 import io.querator.client.message.QueuesDeleteRequest;
+import io.querator.node.contract.TestOutbox.Row;
 import io.querator.storage.Epoch;
+import io.querator.storage.TestPostgres;
 import io.querator.storage.TestPostgres.Database;
+import io.querator.storage.TestPostgresServer;
+import io.querator.storage.TestWraparound;
+import io.querator.storage.TestWraparound.Counter;
+import io.querator.storage.outbox.OutboxName;
 import java.sql.Connection;
 import java.sql.ResultSet;
 import java.sql.SQLException;
@@ -42,6 +48,36 @@ final class FailingWritesIT {
     await()
         .atMost(Duration.ofMinutes(2))
         .untilAsserted(() -> assertThat(server.api().get("/cluster").text()).contains(texts));
+  }
+
+  @Test
+  void producersAndOutboxRowsWaitDuringAWraparound() throws Exception {
+    try (TestPostgresServer postgres = TestPostgres.ownServer();
+        SqlTestOutbox application = SqlTestOutbox.postgres(TestPostgres.database())) {
+      application.create(OutboxName.DEFAULT);
+      try (TestServer server =
+          TestServer.on(postgres.database(), application.flags(0).toArray(String[]::new))) {
+        TestQueue produced = server.queue();
+        TestQueue fed = server.queue();
+        produced.produce("before");
+        fed.produce("before");
+
+        try (TestWraparound wraparound = new TestWraparound(postgres)) {
+          wraparound.age(Counter.TRANSACTIONS, TestWraparound.REFUSING_AGE);
+          application.commit(Row.of(fed.name(), "row"));
+
+          assertThat(produce(server, produced, "refused")).isEqualTo(454);
+          OutboxContract.awaitHeld(server.api(), fed.name(), "failing", 1);
+          assertThat(application.errors(fed.name())).containsExactly("");
+          awaitFinding(server, "partition_failing", "avoid wraparound", "wraparound_near");
+        }
+
+        await().until(() -> produce(server, produced, "after") == 200);
+        assertThat(OutboxContract.takePayloads(produced, 2)).containsExactly("before", "after");
+        OutboxContract.awaitScan().until(() -> application.errors(fed.name()).isEmpty());
+        assertThat(OutboxContract.takePayloads(fed, 2)).containsExactly("before", "row");
+      }
+    }
   }
 
   @Test
