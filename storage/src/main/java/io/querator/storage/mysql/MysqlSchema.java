@@ -41,6 +41,9 @@ final class MysqlSchema {
   /// The first version that knows loops and large checkpoints. It changes no table.
   static final int WITH_LOOPS = 5;
 
+  private static final String APPLIED_AT =
+      "applied_at DATETIME(6) NOT NULL DEFAULT CURRENT_TIMESTAMP(6)";
+
   private static final int LOCK_SECONDS = 60;
   private static final int LOCK_NAME_MAX = 64;
 
@@ -269,10 +272,21 @@ final class MysqlSchema {
         CREATE TABLE IF NOT EXISTS %s (
           version INT NOT NULL PRIMARY KEY,
           oldest_reader INT NOT NULL,
-          applied_at TIMESTAMP(6) NOT NULL DEFAULT CURRENT_TIMESTAMP(6)
+          %s
         )%s
         """
-            .formatted(tables.schemaVersion(), OPTIONS));
+            .formatted(tables.schemaVersion(), APPLIED_AT, OPTIONS));
+    if (hasTimestampColumn(connection)) {
+      execute(connection, "ALTER TABLE %s MODIFY %s".formatted(tables.schemaVersion(), APPLIED_AT));
+    }
+  }
+
+  /// Versions up to 0.6.0 created `applied_at` as a TIMESTAMP, which ends in January 2038. Only a
+  /// migration writes that column, so it is changed just before the next one.
+  private boolean hasTimestampColumn(Connection connection) throws SQLException {
+    String sql =
+        "SELECT 1 FROM information_schema.columns WHERE table_schema = ? AND table_name = 'schema_version' AND column_name = 'applied_at' AND data_type = 'timestamp'";
+    return Query.of(sql, tables.database()).exists(connection);
   }
 
   /// Versions up to 0.2.0 accepted a database in which another program has a table `state`.

@@ -283,6 +283,24 @@ abstract class MysqlSetupSuite {
         .hasMessageContaining("a table 'state' that is not Querator's");
   }
 
+  /// Versions up to 0.6.0 created the column as a TIMESTAMP, which ends in January 2038.
+  @Test
+  void recordsMigrationsAfter2038() throws SQLException {
+    String late = "UPDATE schema_version SET applied_at = '2040-01-01'";
+    open().close();
+    execute(late);
+    execute("DELETE FROM schema_version WHERE version >= 5");
+    execute("UPDATE schema_version SET applied_at = '2026-01-01'");
+    execute(
+        "ALTER TABLE schema_version MODIFY applied_at TIMESTAMP(6) NOT NULL DEFAULT CURRENT_TIMESTAMP(6)");
+
+    open().close();
+
+    assertThat(execute("SELECT YEAR(MIN(applied_at)) FROM schema_version")).isEqualTo("2026");
+    execute(late);
+    assertThat(execute("SELECT YEAR(MIN(applied_at)) FROM schema_version")).isEqualTo("2040");
+  }
+
   @Test
   void goesOnWithASchemaThatWasBegun() throws SQLException {
     open().close();
