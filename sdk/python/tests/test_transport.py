@@ -12,7 +12,7 @@ from contextlib import asynccontextmanager, closing, contextmanager, suppress
 import httpx
 import pytest
 
-from querator import AsyncClient, Client, QueratorError, _blocking_transport, _transport
+from querator import AsyncClient, Client, QueratorError, TlsFiles, _blocking_transport, _transport
 from querator._wire import Request, Response, ResponseReader
 
 OK = b"HTTP/1.1 200 OK\r\n"
@@ -142,8 +142,8 @@ def contexts(tmp_path):
         pytest.skip("needs openssl")
 
     def contexts(name):
-        command = "openssl req -x509 -newkey ec -pkeyopt ec_paramgen_curve:P-256 -nodes -subj /CN=test"
-        options = f"-keyout key -out certificate -addext subjectAltName={name}"
+        command = "openssl req -x509 -newkey ec -pkeyopt ec_paramgen_curve:P-256 -nodes"
+        options = f"-subj /CN={name} -keyout key -out certificate -addext subjectAltName={name}"
         subprocess.run(f"{command} {options}".split(), cwd=tmp_path, check=True)
         server = ssl.SSLContext(ssl.PROTOCOL_TLS_SERVER)
         server.load_cert_chain(tmp_path / "certificate", tmp_path / "key")
@@ -200,6 +200,53 @@ def test_an_untrusted_certificate_fails_after_one_attempt_on_each_node(contexts,
     with raw_server(serve) as port, pytest.raises(QueratorError, match="certificate") as raised:
         produce(blocking, f"https://127.0.0.1:{port}/a,https://127.0.0.1:{port}/b")
     assert (raised.value.outcome, raised.value.reason, len(attempts)) == ("not-executed", "certificate", 2)
+
+
+def test_new_connections_use_renewed_tls_files(contexts, blocking, tmp_path, caplog):
+    def renew(name, *files):
+        contexts(f"DNS:{name}")
+        server.load_verify_locations(tmp_path / "certificate")
+        for file in files:
+            shutil.copy(tmp_path / file, tmp_path / f"client-{file}")
+
+    def serve(connection):
+        with server.wrap_socket(connection, server_side=True) as secured:
+            presented.append(secured.getpeercert()["subjectAltName"][0][1])
+            while not secured.recv(65536).endswith(b"body"):
+                pass
+            secured.sendall(OK + b"connection: close\r\ncontent-length: 2\r\n\r\n{}")
+
+    async def calls(port):
+        request = Request("POST", f"https://127.0.0.1:{port}", {}, b"body", 60, 60)
+        transport = (_blocking_transport.BlockingTransport if blocking else _transport.Transport)(files)
+        for change in changes:
+            change()
+            await (asyncio.to_thread(transport.fetch, request) if blocking else transport.fetch(request))
+
+    presented, server = [], contexts("IP:127.0.0.1")["server_tls"]
+    server.verify_mode = ssl.CERT_REQUIRED
+    ca = shutil.copy(tmp_path / "certificate", tmp_path / "ca")
+    renew("old", "certificate", "key")
+    files = TlsFiles(ca=ca, certificate=tmp_path / "client-certificate", key=tmp_path / "client-key")
+    changes = [
+        lambda: None,
+        lambda: renew("new", "certificate"),
+        lambda: None,
+        lambda: (tmp_path / "client-key").unlink(),
+        lambda: shutil.copy(tmp_path / "key", tmp_path / "client-key"),
+    ]
+    with raw_server(serve) as port:
+        asyncio.run(calls(port))
+
+    assert presented == ["old", "old", "old", "old", "new"]
+    assert caplog.text.count("cannot use the changed TLS files") == 2
+
+
+def test_unusable_tls_files_are_refused_at_once(tmp_path):
+    with pytest.raises(FileNotFoundError):
+        TlsFiles(ca=tmp_path / "missing")
+    with pytest.raises(ValueError, match="needs a certificate"):
+        TlsFiles(key=tmp_path / "key")
 
 
 def test_a_server_that_trickles_bytes_does_not_prolong_the_timeout(blocking):

@@ -23,6 +23,7 @@ from ._step_failure import StepFailure
 from ._subscriptions import Subscription
 from ._task import Task, TaskItem
 from ._tasks import Tasks
+from ._tls import TlsFiles
 from ._verdicts import Counts, GiveBack, Reject, RetryLater, SignalTimeout, Verdict
 from ._worker import Worker
 
@@ -77,6 +78,7 @@ __all__ = [
     "TaskItem",
     "Tasks",
     "Tenant",
+    "TlsFiles",
     "Verdict",
     "Worker",
     "current_item",

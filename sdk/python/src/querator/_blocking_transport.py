@@ -9,6 +9,7 @@ from collections import defaultdict, deque
 import httpx
 
 from ._sockets import CONNECT_SECONDS_MAX, IDLE_MAX, IDLE_SECONDS_MAX, connect
+from ._tls import Contexts, TlsFiles
 from ._wire import Origin, Request, Response, ResponseReader
 
 _RECEIVE_BYTES = 65536
@@ -18,8 +19,8 @@ _REFUSAL_SECONDS = 0.1
 class BlockingTransport:
     """Keeps connections open between calls. Thread-safe without a lock: a call takes its connection out."""
 
-    def __init__(self, tls: ssl.SSLContext | None) -> None:
-        self._tls = tls
+    def __init__(self, tls: ssl.SSLContext | TlsFiles | None) -> None:
+        self._tls = Contexts(tls)
         self._idle: defaultdict[Origin, deque[_Link]] = defaultdict(deque)
 
     def fetch(self, request: Request) -> Response:
@@ -45,9 +46,9 @@ class BlockingTransport:
         try:
             if not origin.secure:
                 return _Link(connect(origin, timeout))
-            self._tls = self._tls or httpx.create_ssl_context()
+            context = self._tls.current()
             with connect(origin, timeout) as plain:  # Wrapping detaches it.
-                return _Link(self._tls.wrap_socket(plain, server_hostname=origin.host))
+                return _Link(context.wrap_socket(plain, server_hostname=origin.host))
         except (OSError, UnicodeError) as error:
             raise httpx.ConnectError(str(error) or type(error).__name__) from error
 

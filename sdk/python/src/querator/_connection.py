@@ -273,7 +273,7 @@ def _no_answer(url: str, error: Exception) -> QueratorError:
     if _CERTIFICATE_ERROR.search(text):
         message = (
             f"a TLS certificate was not accepted for {url}: {text}; "
-            "pass your certificate authority, and any client certificate, as an ssl.SSLContext in `tls`"
+            "pass your certificate authority, and any client certificate, as `tls=TlsFiles(...)`"
         )
         return QueratorError(message, details={"reason": "certificate", "url": url})
     message = f"no answer from {url}: {text}"

@@ -10,6 +10,7 @@ from typing import TypeVar
 import httpx
 
 from ._durations import Duration, positive_seconds
+from ._tls import TlsFiles
 
 C = TypeVar("C", bound="Configured")
 
@@ -19,7 +20,7 @@ class Settings:
     urls: tuple[str, ...]
     api_key: str = field(repr=False)
     timeout: float
-    tls: ssl.SSLContext | None
+    tls: ssl.SSLContext | TlsFiles | None
     transport: httpx.AsyncBaseTransport | httpx.BaseTransport | None
     fails_fast: bool
     """A produce gives up early if no node accepts connections."""
@@ -43,7 +44,7 @@ class Configured:
         *,
         api_key: str | None = None,
         timeout: Duration | None = None,
-        tls: ssl.SSLContext | None = None,
+        tls: ssl.SSLContext | TlsFiles | None = None,
         transport: httpx.AsyncBaseTransport | httpx.BaseTransport | None = None,
     ) -> None:
         """Connects on first use.
@@ -54,7 +55,7 @@ class Configured:
         - `timeout`: how long a call is repeated, up to 10 minutes. A produce that shares its call with later
           ones can take twice as long. Default: a minute, except that a produce fails once no node has
           accepted a connection for 5 seconds. A timeout that you give applies to that case, too.
-        - `tls`: for a private certificate authority or a client certificate.
+        - `tls`: for a private certificate authority or a client certificate. `TlsFiles` picks up renewals.
         - `transport`: replaces the built-in HTTP connections, for example by `querator.testing.FakeQueue`.
           Proxy variables are ignored; for a forward proxy, give `httpx.HTTPTransport(proxy=...)`.
           `AsyncClient` and `Worker` need an async transport, such as `httpx.AsyncHTTPTransport`, and each

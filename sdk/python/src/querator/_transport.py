@@ -13,6 +13,7 @@ import httpx
 
 from ._sockets import CONNECT_SECONDS_MAX, IDLE_MAX, IDLE_SECONDS_MAX, connect
 from ._threads import in_thread
+from ._tls import Contexts, TlsFiles
 from ._wire import Origin, Request, Response, ResponseReader
 
 _CALLS_MAX = 256
@@ -22,8 +23,8 @@ _NEXT_ADDRESS_SECONDS = 0.25
 class Transport:
     """Keeps connections open between calls. Owned by one event loop."""
 
-    def __init__(self, tls: ssl.SSLContext | None) -> None:
-        self._tls = tls
+    def __init__(self, tls: ssl.SSLContext | TlsFiles | None) -> None:
+        self._tls = Contexts(tls)
         self._idle: defaultdict[Origin, list[_Link]] = defaultdict(list)
         self._room = asyncio.Semaphore(_CALLS_MAX)
 
@@ -62,8 +63,7 @@ class Transport:
         loop = asyncio.get_running_loop()
         tls: dict[str, Any] = {}
         if origin.secure:
-            self._tls = self._tls or httpx.create_ssl_context()
-            tls = {"ssl": self._tls, "server_hostname": origin.host}
+            tls = {"ssl": self._tls.current(), "server_hostname": origin.host}
         racing: dict[str, Any] = {}
         if isinstance(loop, asyncio.BaseEventLoop):  # uvloop lacks the option.
             racing = {"happy_eyeballs_delay": _NEXT_ADDRESS_SECONDS}
