@@ -18,6 +18,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.UUID;
+import java.util.concurrent.ConcurrentSkipListSet;
 import java.util.stream.Collectors;
 
 /// Node processes on PostgreSQL, each with the smallest heap that the manual recommends.
@@ -31,6 +32,8 @@ public final class SmallHeapCluster implements AutoCloseable {
   private static final List<String> JVM =
       List.of("-Xmx384m", "-XX:+UseG1GC", "-XX:+ExitOnOutOfMemoryError");
 
+  private static final String WITHDRAWAL = "giving up all partitions and the leadership";
+
   private record Member(String name, String apiAddress, String peerAddress, NodeLog log) {}
 
   private final Path jar;
@@ -41,6 +44,9 @@ public final class SmallHeapCluster implements AutoCloseable {
   private final String secret = UUID.randomUUID().toString();
   private final List<Member> members = new ArrayList<>();
   private final Map<Member, ChildNode> nodes = new LinkedHashMap<>();
+
+  /// Written by the threads that read the nodes' output.
+  private final Set<String> withdrawn = new ConcurrentSkipListSet<>();
 
   /// Starts only the database.
   public SmallHeapCluster(Path jar, Set<NodeFeature> features) throws IOException {
@@ -72,6 +78,11 @@ public final class SmallHeapCluster implements AutoCloseable {
 
   public Database database() {
     return database;
+  }
+
+  /// Returns the nodes that have given up their partitions because of their self-check.
+  public List<String> withdrawn() {
+    return List.copyOf(withdrawn);
   }
 
   /// Kills all nodes, starts them on what they have stored, and waits until they are ready.
@@ -114,7 +125,12 @@ public final class SmallHeapCluster implements AutoCloseable {
             List.of("-jar", jar.toString()),
             JVM,
             environment(member),
-            member.log()::add);
+            line -> {
+              member.log().add(line);
+              if (line.contains(WITHDRAWAL)) {
+                withdrawn.add(member.name());
+              }
+            });
     cleanUp.watch(node.pid());
     nodes.put(member, node);
   }

@@ -13,6 +13,7 @@ import java.util.StringJoiner;
 /// @param bytes the total size of those items
 /// @param databaseBytes the largest measured size of the database, without its write-ahead log
 /// @param restarts one line for each time that a node exited
+/// @param withdrawn the nodes that failed their self-check, although they were only busy
 /// @param lost the acknowledged items that no worker could complete in the end
 /// @param unexpected the failures of calls that overload does not explain
 public record OverloadReport(
@@ -21,6 +22,7 @@ public record OverloadReport(
     long bytes,
     long databaseBytes,
     List<String> restarts,
+    List<String> withdrawn,
     List<String> lost,
     List<String> changed,
     List<String> unexpected,
@@ -57,6 +59,7 @@ public record OverloadReport(
   public List<String> violations() {
     List<String> violations = new ArrayList<>(unexpected);
     restarts.stream().limit(EXAMPLES_MAX).forEach(violations::add);
+    withdrawn.forEach(node -> violations.add(node + " failed its self-check"));
     lost.stream().limit(EXAMPLES_MAX).forEach(item -> violations.add("lost: " + item));
     changed.stream().limit(EXAMPLES_MAX).forEach(item -> violations.add("changed: " + item));
     if (smallJobs.starved() || smallWebhooks.starved()) {

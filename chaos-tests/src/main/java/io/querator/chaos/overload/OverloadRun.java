@@ -207,6 +207,7 @@ public final class OverloadRun {
         ledger.acknowledgedBytes(),
         databaseBytesMax,
         List.copyOf(restarts),
+        cluster.withdrawn(),
         lost,
         ledger.changed(),
         crowd.unexpected(),
