@@ -23,7 +23,11 @@ import org.slf4j.LoggerFactory;
 /// Time is counted in checks, so that a pause of the process is no failure. This object's lock lets
 /// only one thread start or stop a replica. Readers do not take it.
 final class ReplicaSupervisor {
-  private static final int STUCK_CHECKS_MAX = 5;
+  /// A stuck leader stops failover. A follower has longer, because it may be waiting for a
+  /// snapshot.
+  private static final int LEADER_STUCK_CHECKS_MAX = 8;
+
+  private static final int FOLLOWER_STUCK_CHECKS_MAX = 30;
 
   /// Fewer checks without a leader can be an ordinary election.
   private static final int LEADERLESS_CHECKS_MAX = 3;
@@ -120,7 +124,8 @@ final class ReplicaSupervisor {
               ? "the other seed nodes have begun another log"
               : otherVoters(replica.voters()).orElse(null);
     }
-    if (stuckChecks >= STUCK_CHECKS_MAX) {
+    if (stuckChecks
+        >= (replica.isRaftLeader() ? LEADER_STUCK_CHECKS_MAX : FOLLOWER_STUCK_CHECKS_MAX)) {
       stuckReplicas++;
       stuckAt = Math.max(stuckAt, replica.appliedIndex());
       setAsideBecause =
