@@ -99,10 +99,15 @@ final class LoadedCluster implements AutoCloseable {
     }
   }
 
+  /// See [Traffic#hang].
+  void expectHang() {
+    traffic.hang();
+  }
+
   /// Stops a node with SIGSTOP until the others serve its partitions.
   void assertFailsOver(String victim) throws IOException, InterruptedException {
     nodes.takeOut(victim);
-    traffic.hang();
+    expectHang();
     nodes.node(victim).signal("STOP");
     try {
       for (String name : others(victim)) {

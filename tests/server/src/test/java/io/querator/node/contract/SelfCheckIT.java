@@ -1,6 +1,8 @@
 package io.querator.node.contract;
 
+import static io.querator.node.contract.TestCluster.LONG_LEASE;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
 import static org.junit.jupiter.api.Assumptions.abort;
 
 import io.querator.fault.Condition;
@@ -8,9 +10,11 @@ import io.querator.fault.DebugPort;
 import io.querator.fault.Link;
 import io.querator.fault.SmallDisk;
 import io.querator.storage.TestPorts;
+import io.querator.storage.TestPostgresServer;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
+import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -144,15 +148,51 @@ final class SelfCheckIT {
   @Test
   void nodesWithoutAMajorityStayReadyForThePartitionsThatTheyOwn() throws Exception {
     try (LoadedCluster cluster = behindLinks()) {
+      String name = cluster.nodes().queue(3).name();
+
       links.values().forEach(link -> link.set(Condition.CUT, Condition.CUT));
 
-      for (String name : TestCluster.SEEDS) {
-        cluster.awaitDiagnosis(name, "neither can a Raft leader");
+      for (String node : TestCluster.SEEDS) {
+        cluster.awaitDiagnosis(node, "neither can a Raft leader");
+        TestQueue queue = new TestQueue(cluster.nodes().api(node), name);
+        queue.produce("through " + node);
+        queue.complete(queue.lease(1));
       }
-
       assertThat(TestCluster.SEEDS).allMatch(cluster::isReady);
-      cluster.awaitProgress();
     }
+  }
+
+  /// Each outage lasts longer than a service thread may be blocked.
+  @Test
+  void noNodeStepsAsideWhileTheDatabaseHangsOrIsDown() throws Exception {
+    try (LoadedCluster cluster = new LoadedCluster(new TestCluster(_ -> List.of(LONG_LEASE)))) {
+      TestPostgresServer database = cluster.nodes().databaseServer();
+
+      cluster.expectHang();
+      database.pause();
+      try {
+        assertAllStayReady(cluster);
+      } finally {
+        database.resume();
+      }
+      cluster.awaitProgress();
+      cluster.expectHang();
+      database.kill();
+      assertAllStayReady(cluster);
+      database.start();
+
+      cluster.awaitProgress();
+      assertThat(cluster.nodes().output()).doesNotContain("the self-check has found a problem");
+      cluster.assertNothingLost();
+    }
+  }
+
+  private static void assertAllStayReady(LoadedCluster cluster) {
+    await()
+        .during(Duration.ofSeconds(20))
+        .atMost(LoadedCluster.PATIENCE)
+        .failFast(() -> assertThat(TestCluster.SEEDS).allMatch(cluster::isReady))
+        .until(() -> true);
   }
 
   private static void assertStepsAside(

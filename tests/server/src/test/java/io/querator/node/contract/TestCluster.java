@@ -109,7 +109,7 @@ final class TestCluster implements AutoCloseable {
     this(NodeProcess.JAR, (_, url) -> url, _ -> List.of(), variables, SEEDS);
   }
 
-  /// Starts node `a` with neither a name nor a seed list, until [#useSeeds] is called.
+  /// Starts node `a` without a seed list, until [#useSeeds] is called.
   static TestCluster standalone() throws IOException {
     return new TestCluster(NodeProcess.JAR, (_, url) -> url, _ -> List.of(), Map.of(), List.of())
         .start("a");
@@ -163,8 +163,8 @@ final class TestCluster implements AutoCloseable {
                   "--storages-0-password=" + on.password()));
       given.addAll(further.apply(name));
       given.addAll(List.of(flags));
+      given.add("--name=" + name);
       if (!seeds.isEmpty()) {
-        given.add("--name=" + name);
         addUnlessGiven(given, "--cluster-seeds=", list);
         addUnlessGiven(given, "--cluster-secret=", SECRET);
       }
@@ -222,6 +222,10 @@ final class TestCluster implements AutoCloseable {
 
   TestPostgres.Database database() {
     return database.database();
+  }
+
+  TestPostgresServer databaseServer() {
+    return database;
   }
 
   NodeProcess node(String name) {
