@@ -20,6 +20,7 @@ import io.querator.cluster.NodeId;
 import io.querator.cluster.OwnershipTable;
 import io.querator.cluster.OwnershipView;
 import io.querator.cluster.Release;
+import io.querator.cluster.atomix.RaftGroup;
 import io.querator.cluster.link.ControlPlane;
 import io.querator.cluster.link.PeerException;
 import io.querator.cluster.member.ClusterMember;
@@ -51,7 +52,6 @@ import io.querator.service.ServedQueue;
 import io.querator.service.ownership.Membership;
 import io.querator.service.routing.PartitionLoad;
 import io.querator.storage.AccessLog;
-import java.io.IOException;
 import java.time.Duration;
 import java.time.InstantSource;
 import java.util.HashMap;
@@ -324,17 +324,11 @@ final class ClusterConnection implements AutoCloseable {
     try {
       return member(host);
     } catch (RuntimeException e) {
-      // A full disk or a missing permission does not mean that the Raft log is corrupt.
-      if (!isOfTheFileSystem(e) && folder.putAside(e)) {
+      if (!RaftGroup.isFileSystemError(e) && folder.putAside(e)) {
         return member(host);
       }
       throw new StartException("cannot open the ownership table in " + folder.path() + ": " + e, e);
     }
-  }
-
-  private static boolean isOfTheFileSystem(@Nullable Throwable failure) {
-    return failure != null
-        && (failure instanceof IOException || isOfTheFileSystem(failure.getCause()));
   }
 
   private ClusterMember member(OwnershipHost host) {

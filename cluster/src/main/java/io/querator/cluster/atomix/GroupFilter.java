@@ -23,7 +23,7 @@ import java.util.stream.Stream;
 ///
 /// While a rolling restart changes the seed list, there are two groups. A group holds no election
 /// while the other group has a leader, so the new group takes over when the old one has lost its
-/// majority.
+/// majority. If both groups have a leader, as after a pause, one of the leaders steps down.
 final class GroupFilter implements PeerLink {
   /// How long a mark of another group counts. It is longer than an election.
   private static final Duration SIGHTING = Duration.ofSeconds(5);
@@ -44,6 +44,7 @@ final class GroupFilter implements PeerLink {
   private volatile long log;
 
   private volatile long followedAt;
+  private volatile long askedAt;
 
   /// @param leads whether this seed is the Raft leader
   GroupFilter(RaftSettings settings, LogFolder folder, PeerLink link, BooleanSupplier leads) {
@@ -52,9 +53,13 @@ final class GroupFilter implements PeerLink {
     this.leads = leads;
     String names =
         settings.seeds().stream().map(NodeId::value).sorted().collect(Collectors.joining(","));
-    seeds = UUID.nameUUIDFromBytes(names.getBytes(StandardCharsets.UTF_8)).getMostSignificantBits();
+    long hash =
+        UUID.nameUUIDFromBytes(names.getBytes(StandardCharsets.UTF_8)).getMostSignificantBits();
+    // A shorter list takes precedence, because nothing makes a single voter step down.
+    seeds = ((long) settings.seeds().size() << 48) | (hash >>> 16);
     ledNanos = 2 * settings.electionTimeout().toNanos();
     followedAt = System.nanoTime() - ledNanos;
+    askedAt = System.nanoTime() - SIGHTING.toNanos();
   }
 
   /// Reads the id of the log that is in the folder now.
@@ -64,7 +69,9 @@ final class GroupFilter implements PeerLink {
 
   @Override
   public byte[] call(NodeId to, String subject, byte[] message, Duration timeout) {
-    if (isOfElection(subject) && hasOtherLeader() && !otherSeedLists().contains(to)) {
+    boolean yields =
+        isOfElection(subject) ? hasOtherLeader() : otherLeaders().anyMatch(other -> other < seeds);
+    if (yields && !otherSeedLists().contains(to)) {
       throw refused("seed nodes with another seed list have a leader");
     }
     if (isOfLeader(subject) && log == GroupMark.NO_LOG) {
@@ -88,6 +95,9 @@ final class GroupFilter implements PeerLink {
     GroupMark mark = request.mark();
     if (mark != null && (!admits(from, mark) || (isOfElection(subject) && hasOtherLeader()))) {
       return CompletableFuture.completedFuture(own().appendTo(REFUSAL));
+    }
+    if (isOfElection(subject)) {
+      askedAt = System.nanoTime();
     }
     if (isOfLeader(subject)) {
       followedAt = System.nanoTime();
@@ -139,6 +149,12 @@ final class GroupFilter implements PeerLink {
     return leads.getAsBoolean() || System.nanoTime() - followedAt < ledNanos;
   }
 
+  /// Whether this seed has a log that a leader has written to, and another seed of its group has
+  /// just asked for its vote.
+  boolean isAskedToVote() {
+    return log != GroupMark.NO_LOG && System.nanoTime() - askedAt < SIGHTING.toNanos();
+  }
+
   /// Whether another seed has a log that takes precedence if this seed has no leader.
   boolean isReplaced() {
     GroupMark own = own();
@@ -147,9 +163,15 @@ final class GroupFilter implements PeerLink {
 
   /// Whether seed nodes with another seed list have a leader.
   private boolean hasOtherLeader() {
+    return otherLeaders().findAny().isPresent();
+  }
+
+  /// Returns the [GroupMark#seeds] of the other seed lists that have a leader.
+  private Stream<Long> otherLeaders() {
     return recent()
         .map(one -> one.getValue().mark())
-        .anyMatch(mark -> mark.seeds() != seeds && mark.led());
+        .filter(mark -> mark.seeds() != seeds && mark.led())
+        .map(GroupMark::seeds);
   }
 
   CompletableFuture<?> whenOtherLeaderSeen() {

@@ -7,7 +7,8 @@ import org.jspecify.annotations.Nullable;
 /// Says which Raft group the sender of a message belongs to. It follows Atomix's own bytes, where
 /// versions up to 0.6.0 ignore it.
 ///
-/// @param seeds a hash of the names of the sender's seed nodes
+/// @param seeds identifies the names of the sender's seed nodes. Of two groups with a leader, the
+///   one with the lower value prevails
 /// @param log the random id of the sender's log, or [#NO_LOG]
 /// @param led whether the sender's group has a leader
 record GroupMark(long seeds, long log, boolean led) {

@@ -6,6 +6,7 @@ import io.querator.cluster.OwnershipTable;
 import io.querator.cluster.OwnershipView;
 import io.querator.cluster.link.ControlPlane;
 import io.querator.cluster.link.PeerLink;
+import java.io.IOException;
 import java.net.ConnectException;
 import java.time.Duration;
 import java.util.List;
@@ -16,6 +17,7 @@ import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -76,6 +78,13 @@ public final class RaftGroup implements AutoCloseable {
   /// All subjects of messages between seeds.
   public static Set<String> subjects() {
     return RaftReplica.subjects();
+  }
+
+  /// Whether a log failed to open because of a full disk or a missing permission, for example. Such
+  /// an error does not mean that the log is corrupt.
+  public static boolean isFileSystemError(@Nullable Throwable failure) {
+    return failure != null
+        && (failure instanceof IOException || isFileSystemError(failure.getCause()));
   }
 
   /// Joins the Raft group.

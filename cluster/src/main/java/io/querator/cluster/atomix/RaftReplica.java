@@ -96,6 +96,7 @@ final class RaftReplica {
 
   private final RaftSettings settings;
   private final Runnable elected;
+  private final BooleanSupplier mayLead;
   private final OwnershipService.Type type;
   private final RaftMessages messages;
   private final Appends appends;
@@ -120,7 +121,7 @@ final class RaftReplica {
   private final AtomicLong pulses = new AtomicLong();
 
   /// Owned by the caller of [#isStuck].
-  private Progress checked = new Progress(0, 0, 0);
+  private Progress checked = new Progress(0, 0, 0, 0, false);
 
   /// What outlives a replica.
   ///
@@ -133,7 +134,7 @@ final class RaftReplica {
       Consumer<OwnershipTable> follower,
       Runnable elected) {}
 
-  private record Progress(long pulses, long applied, long confirmed) {}
+  private record Progress(long pulses, long applied, long confirmed, long term, boolean leads) {}
 
   /// A session with our own server, while it leads.
   private record Leadership(RaftClient client, SessionClient session) {
@@ -156,6 +157,7 @@ final class RaftReplica {
     this.settings = settings;
     this.folder = folder;
     elected = host.elected();
+    mayLead = host.mayLead();
     Polls polls = new Polls(settings.electionTimeout(), System::nanoTime);
     polls.sendOnlyIf(host.mayLead());
     messages = new RaftMessages(settings.node(), silentUnless(host.mayLead(), host.link()));
@@ -392,6 +394,10 @@ final class RaftReplica {
     return leadership != null;
   }
 
+  boolean mayLead() {
+    return mayLead.getAsBoolean();
+  }
+
   /// Whether this seed has won the election. It [#leads] only when it also has a session.
   boolean isRaftLeader() {
     return context.isLeader();
@@ -419,8 +425,11 @@ final class RaftReplica {
   /// Whether this replica has had work since the last call, and has done none of it.
   boolean isStuck() {
     Progress before = checked;
-    checked = new Progress(pulses.get(), appliedIndex(), confirmed.get());
+    checked = new Progress(pulses.get(), appliedIndex(), confirmed.get(), term(), leads());
     boolean behind = appends.takeLeadersCommitIndex() > checked.applied();
+    if (checked.term() != before.term() || checked.leads() != before.leads()) {
+      return false;
+    }
     if (leads() && unconfirmed) {
       return checked.confirmed() == before.confirmed();
     }

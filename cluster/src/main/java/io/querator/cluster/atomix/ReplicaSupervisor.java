@@ -14,7 +14,8 @@ import org.slf4j.LoggerFactory;
 /// Keeps a working [RaftReplica] on this seed's folder.
 ///
 /// Atomix neither reports a failed write nor recovers from one. So a replica is stopped when its
-/// disk is full or it makes no progress, and a new replica starts when the folder can be written.
+/// disk is full or it makes no progress, and a new replica starts when the folder can be written. A
+/// lack of progress alone is no [#failure], because the machine may only be busy.
 ///
 /// The folder is only a cache, because the ownership table can be rebuilt from the database. A log
 /// that belongs to another group, or that does not work when it is opened again, is therefore set
@@ -36,7 +37,6 @@ final class ReplicaSupervisor {
   private static final int CHECKS_BETWEEN_FAILED_STARTS = 60;
 
   private static final Duration STOP_TIMEOUT = Duration.ofSeconds(10);
-  private static final String STUCK = "writes to it hang or fail";
   private static final Logger log = LoggerFactory.getLogger(ReplicaSupervisor.class);
 
   private final RaftSettings settings;
@@ -108,9 +108,8 @@ final class ReplicaSupervisor {
     if (!closed && running == null) {
       failure = restart().orElse(null);
     }
-    if (running != null) {
-      stuckReplicas = replica.appliedIndex() > stuckAt ? 0 : stuckReplicas;
-      failure = stuckReplicas > 1 ? STUCK : null;
+    if (running != null && replica.appliedIndex() > stuckAt) {
+      stuckReplicas = 0;
     }
   }
 
@@ -118,11 +117,7 @@ final class ReplicaSupervisor {
     stuckChecks = replica.isStuck() ? stuckChecks + 1 : 0;
     leaderlessChecks = filter.isLed() ? 0 : leaderlessChecks + 1;
     if (leaderlessChecks >= LEADERLESS_CHECKS_MAX) {
-      // A leader of 0.6.0 can have replaced the voters since the start.
-      setAsideBecause =
-          filter.isReplaced()
-              ? "the other seed nodes have begun another log"
-              : otherVoters(replica.voters()).orElse(null);
+      setAsideBecause = obstacleToElection().orElse(null);
     }
     if (stuckChecks
         >= (replica.isRaftLeader() ? LEADER_STUCK_CHECKS_MAX : FOLLOWER_STUCK_CHECKS_MAX)) {
@@ -136,6 +131,19 @@ final class ReplicaSupervisor {
       return true;
     }
     return setAsideBecause != null || folder.isFull();
+  }
+
+  private Optional<String> obstacleToElection() {
+    if (filter.isReplaced()) {
+      return Optional.of("the other seed nodes have begun another log");
+    }
+    // A seed votes only for a log that is as long as its own. If it must not lead either, the
+    // longest log would block every election that needs its vote.
+    if (!replica.mayLead() && filter.isAskedToVote()) {
+      return Optional.of("this node must not lead, and the other seed nodes need its vote");
+    }
+    // A leader of 0.6.0 can have replaced the voters since the start.
+    return otherVoters(replica.voters());
   }
 
   private void stop() {
@@ -152,7 +160,7 @@ final class ReplicaSupervisor {
   /// Returns why no new replica could start.
   private Optional<String> restart() {
     if (!stopped.isDone()) {
-      return Optional.of(STUCK);
+      return Optional.of("a write hangs");
     }
     if (checksBeforeStart > 0) {
       checksBeforeStart--;
@@ -177,6 +185,9 @@ final class ReplicaSupervisor {
       try {
         return replicas.get();
       } catch (RuntimeException e) {
+        if (RaftGroup.isFileSystemError(e)) {
+          throw e;
+        }
         setAsideBecause = "it cannot be opened again: " + e;
       }
     }
@@ -193,6 +204,7 @@ final class ReplicaSupervisor {
     folder.setAside();
     filter.reload();
     stuckAt = 0;
+    stuckReplicas = 0;
   }
 
   synchronized void close() {

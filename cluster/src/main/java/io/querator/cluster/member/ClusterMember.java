@@ -32,6 +32,7 @@ import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -70,6 +71,7 @@ public final class ClusterMember implements AutoCloseable {
   private final CountDownLatch closed = new CountDownLatch(1);
   private volatile boolean joined;
   private volatile boolean withdrawn;
+  private volatile boolean resigned;
 
   /// Creates a member that answers messages, but does not vote or send heartbeats yet.
   ///
@@ -113,10 +115,14 @@ public final class ClusterMember implements AutoCloseable {
     }
   }
 
+  /// Withdraws this node in favour of `successors`, or ends that if there are none.
+  ///
   /// While this node is withdrawn, its heartbeats do not renew its membership, so the other nodes
   /// take over its partitions as after a crash. It still follows the table, and can forward calls.
-  public void withdraw(boolean wanted) {
-    withdrawn = wanted;
+  /// It gives up the leadership only if a seed node is among the successors.
+  public void withdrawFor(Set<NodeId> successors) {
+    withdrawn = !successors.isEmpty();
+    resigned = successors.stream().anyMatch(this::isSeed);
   }
 
   /// Says why this seed node currently cannot write its Raft log.
@@ -179,10 +185,10 @@ public final class ClusterMember implements AutoCloseable {
     link.call(node, PING, NO, timeout);
   }
 
-  /// See [RaftGroup#leadOnlyIf]. From then on, the node does not lead while it is withdrawn either.
+  /// See [RaftGroup#leadOnlyIf]. From then on, [#withdrawFor] can forbid leading too.
   public void leadOnlyIf(BooleanSupplier condition) {
     if (group != null) {
-      group.leadOnlyIf(() -> !withdrawn && condition.getAsBoolean());
+      group.leadOnlyIf(() -> !resigned && condition.getAsBoolean());
     }
   }
 
@@ -349,7 +355,9 @@ public final class ClusterMember implements AutoCloseable {
       return true;
     }
     byte[] message = CommandCodec.encode(command);
-    for (NodeId seed : settings.seeds()) {
+    // While the seed list changes, the leader may not be in this node's list.
+    for (NodeId seed :
+        Stream.concat(leader().stream(), settings.seeds().stream()).distinct().toList()) {
       try {
         if (!seed.equals(settings.node())
             && link.call(seed, COMMAND, message, COMMAND_TIMEOUT)[0] == YES[0]) {

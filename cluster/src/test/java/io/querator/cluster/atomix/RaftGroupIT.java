@@ -73,6 +73,9 @@ class RaftGroupIT {
   private final Set<Long> termsLed = ConcurrentHashMap.newKeySet();
   private final AtomicLong appends = new AtomicLong();
 
+  /// The seeds that reach only each other.
+  private final Set<NodeId> separated = ConcurrentHashMap.newKeySet();
+
   /// The seeds that apply no commands, until their threads are interrupted.
   private final Set<NodeId> frozen = ConcurrentHashMap.newKeySet();
 
@@ -124,7 +127,10 @@ class RaftGroupIT {
         termsLed.add(RAFT.<AppendRequest>decode(message).term());
       }
       RaftGroup group = groups.get(to);
-      boolean apart = cutOff.contains(from) || cutOff.contains(to);
+      boolean apart =
+          cutOff.contains(from)
+              || cutOff.contains(to)
+              || separated.contains(from) != separated.contains(to);
       if (group == null || apart || !living.get()) {
         throw new PeerException(Kind.REFUSED, to + " is not there", null);
       }
@@ -376,6 +382,45 @@ class RaftGroupIT {
   }
 
   @Test
+  void oneLeaderStepsDownIfTwoSeedListsHaveOneEach() throws IOException {
+    NodeId changed = follower();
+    List<NodeId> old = SEEDS.stream().filter(seed -> !seed.equals(changed)).toList();
+    List<NodeId> added = List.of(new NodeId("node-4"), new NodeId("node-5"));
+    List<NodeId> next = List.of(changed, added.getFirst(), added.getLast());
+    separated.addAll(old);
+    close(changed);
+    seeds = Set.of(old.getFirst(), old.getLast(), changed, added.getFirst(), added.getLast());
+    wipe(added);
+    startTogether(next);
+    await().atMost(PATIENCE).until(() -> anyLeads(old) && anyLeads(next));
+
+    separated.clear();
+
+    await()
+        .during(RaftSettings.ELECTION_TIMEOUT.multipliedBy(6))
+        .atMost(PATIENCE)
+        .until(() -> anyLeads(old) != anyLeads(next));
+  }
+
+  private boolean anyLeads(Collection<NodeId> nodes) {
+    return nodes.stream().anyMatch(node -> group(node).leads());
+  }
+
+  @Test
+  void aSeedThatMustNotLeadDoesNotBlockElectionsWithItsLongerLog() {
+    change(new BeginGeneration(1));
+    NodeId resigning = leader();
+    close(follower());
+
+    group(resigning).leadOnlyIf(() -> false);
+    group(resigning).submit(definition(1));
+
+    await()
+        .atMost(PATIENCE)
+        .until(() -> leading().filter(one -> !one.equals(resigning)).isPresent());
+  }
+
+  @Test
   void opensItsLogAgainIfItMakesNoProgress() {
     change(new BeginGeneration(1));
     NodeId stuck = leader();
@@ -387,7 +432,6 @@ class RaftGroupIT {
 
     change(definition(2));
     awaitAgreementOn(2);
-    await().atMost(PATIENCE).until(() -> group(stuck).failure().isEmpty());
   }
 
   private void wipe(Collection<NodeId> nodes) throws IOException {

@@ -298,16 +298,32 @@ class ClusterMemberIT {
     ClusterMember member = Objects.requireNonNull(members.get(failing));
     member.leadOnlyIf(() -> true);
 
-    member.withdraw(true);
+    Set<NodeId> others =
+        SEEDS.stream().filter(seed -> !seed.equals(failing)).collect(Collectors.toSet());
+    member.withdrawFor(others);
 
-    awaitServedBy(SEEDS.stream().filter(seed -> !seed.equals(failing)).collect(Collectors.toSet()));
+    awaitServedBy(others);
     await()
         .atMost(PATIENCE)
         .until(() -> member.leader().filter(one -> !one.equals(failing)).isPresent());
     await().atMost(PATIENCE).until(() -> Objects.requireNonNull(hosts.get(failing)).open.isEmpty());
     assertThat(member.isAdmitted()).isFalse();
-    member.withdraw(false);
+    member.withdrawFor(Set.of());
     await().atMost(PATIENCE).until(member::isAdmitted);
+  }
+
+  @Test
+  void aWithdrawnLeaderKeepsLeadingIfNoSeedCanSucceedIt() {
+    NodeId failing = leader();
+    ClusterMember member = Objects.requireNonNull(members.get(failing));
+    member.leadOnlyIf(() -> true);
+    SEEDS.stream()
+        .filter(seed -> !seed.equals(failing))
+        .forEach(seed -> Objects.requireNonNull(members.get(seed)).leadOnlyIf(() -> false));
+
+    member.withdrawFor(Set.of(new NodeId("d")));
+
+    await().atMost(PATIENCE).until(() -> !member.isAdmitted());
   }
 
   @Test

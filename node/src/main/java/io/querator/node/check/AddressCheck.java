@@ -87,8 +87,8 @@ final class AddressCheck {
   /// Asks the seed nodes that have not called lately to call this member. Any call from a seed node
   /// counts, so a node that is slow to answer passes.
   ///
-  /// @return a critical finding if most seed nodes cannot call this node. If fewer cannot, the
-  ///   fault may be theirs, and the finding is a warning
+  /// @return a critical finding if most seed nodes, and at least two, cannot call this node. If
+  ///   fewer cannot, the fault may be theirs, and the finding is a warning
   Optional<Finding> recheck(String address) {
     Wire.CallBack request = Wire.CallBack.newBuilder().setAddress(address).build();
     Map<NodeId, Answer> answers = new HashMap<>();
@@ -110,7 +110,7 @@ final class AddressCheck {
         "Check the firewalls and the network between these nodes, and the address of node %s."
             .formatted(node);
     return Optional.of(
-        failures.size() > seedCount / 2
+        failures.size() > Math.max(1, seedCount / 2)
             ? Finding.critical(KIND, cause, remedy)
             : Finding.warning(KIND, cause, remedy));
   }

@@ -24,6 +24,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -165,11 +166,13 @@ public final class ClusterChecks implements AutoCloseable {
   /// Sends findings to other nodes, where they replace this node's previous report.
   ///
   /// @return for each node that has answered, whether it could take over this node's partitions
-  List<Boolean> report(List<Finding> findings) {
+  Map<NodeId, Boolean> report(List<Finding> findings) {
     byte[] report = FindingCodec.message(findings).toByteArray();
-    return Parallel.map(witnesses.others(), other -> report(other, report)).stream()
+    return Parallel.map(
+            witnesses.others(), other -> report(other, report).map(fit -> Map.entry(other, fit)))
+        .stream()
         .flatMap(Optional::stream)
-        .toList();
+        .collect(Collectors.toMap(Map.Entry::getKey, Map.Entry::getValue));
   }
 
   private Optional<Boolean> report(NodeId other, byte[] report) {

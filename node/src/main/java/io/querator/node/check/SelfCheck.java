@@ -10,9 +10,12 @@ import io.querator.service.stats.Finding;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -26,7 +29,8 @@ import org.slf4j.event.Level;
 /// loses its partitions and the leadership, and is not ready. If no node is fit, all keep serving
 /// what they can.
 ///
-/// One thread runs the check, and any thread may read its result.
+/// One thread runs the check, and another makes the calls that can wait for a silent seed node. Any
+/// thread may read the result.
 public final class SelfCheck implements AutoCloseable {
   private static final Duration INTERVAL = Duration.ofSeconds(1);
 
@@ -38,7 +42,12 @@ public final class SelfCheck implements AutoCloseable {
 
   /// @param failures the parts of the self-check that fail
   /// @param notices problems that are no reason to withdraw
-  private record Result(List<Finding> failures, List<Finding> notices, boolean withdrawn) {
+  /// @param successors the nodes that are fit to take over, if there are failures
+  private record Result(List<Finding> failures, List<Finding> notices, Set<NodeId> successors) {
+    boolean withdrawn() {
+      return !successors.isEmpty();
+    }
+
     List<Finding> all() {
       return Stream.concat(failures.stream(), notices.stream()).toList();
     }
@@ -52,7 +61,8 @@ public final class SelfCheck implements AutoCloseable {
   private final Path data;
   private final Duration isolatedAfter;
   private final CountDownLatch closed = new CountDownLatch(1);
-  private volatile Result result = new Result(List.of(), List.of(), false);
+  private volatile Result result = new Result(List.of(), List.of(), Set.of());
+  private volatile Optional<Finding> addressFinding = Optional.empty();
 
   /// @param data the node's folder
   /// @param lease the heartbeat timeout
@@ -70,14 +80,16 @@ public final class SelfCheck implements AutoCloseable {
   public void start() {
     checks.canTakeOverIf(
         () -> result.failures().isEmpty() && !member.view().draining().contains(node));
-    ControlPlane.start("self-check", this::repeat);
+    ControlPlane.start("self-check", () -> repeat(this::check));
+    ControlPlane.start(
+        "address-check", () -> repeat(() -> addressFinding = checks.recheckAddress()));
   }
 
-  private void repeat() {
+  private void repeat(Runnable step) {
     try {
       while (!closed.await(INTERVAL.toMillis(), TimeUnit.MILLISECONDS)) {
         try {
-          check();
+          step.run();
         } catch (RuntimeException e) {
           log.atError().setCause(e).log("failed to run the self-check");
         }
@@ -89,29 +101,33 @@ public final class SelfCheck implements AutoCloseable {
 
   private void check() {
     Result before = result;
-    Optional<Finding> unreachable = checks.recheckAddress();
+    Optional<Finding> unreachable = addressFinding;
     List<Finding> failures =
         present(
-            serviceThread.check().map(this::hung),
-            member.logFailure().map(this::unwritable),
-            unreachable.filter(Finding::critical));
+            Stream.of(
+                serviceThread.check().map(this::hung),
+                member.logFailure().map(this::unwritable),
+                unreachable.filter(Finding::critical)));
     List<Finding> notices =
-        present(isolation(), unreachable.filter(one -> !one.critical()), otherSeedLists());
-    boolean withdrawn = false;
-    if (!failures.isEmpty() || !before.failures().isEmpty()) {
-      List<Boolean> othersAreFit = checks.report(failures);
-      withdrawn =
-          !failures.isEmpty()
-              && (othersAreFit.isEmpty() ? before.withdrawn() : othersAreFit.contains(true));
-    }
-    result = new Result(failures, notices, withdrawn);
-    member.withdraw(withdrawn);
+        present(
+            Stream.of(isolation(), unreachable.filter(one -> !one.critical()), otherSeedLists()));
+    Map<NodeId, Boolean> fit =
+        failures.isEmpty() && before.failures().isEmpty() ? Map.of() : checks.report(failures);
+    Set<NodeId> successors = failures.isEmpty() ? Set.of() : successors(fit, before);
+    result = new Result(failures, notices, successors);
+    member.withdrawFor(successors);
     logChanges(before, result);
   }
 
-  private static List<Finding> present(
-      Optional<Finding> first, Optional<Finding> second, Optional<Finding> third) {
-    return Stream.of(first, second, third).flatMap(Optional::stream).toList();
+  /// A round without any answer changes nothing.
+  private static Set<NodeId> successors(Map<NodeId, Boolean> fit, Result before) {
+    return fit.isEmpty()
+        ? before.successors()
+        : fit.keySet().stream().filter(fit::get).collect(Collectors.toUnmodifiableSet());
+  }
+
+  private static List<Finding> present(Stream<Optional<Finding>> findings) {
+    return findings.flatMap(Optional::stream).toList();
   }
 
   private Finding hung(List<StackTraceElement> stack) {
@@ -134,10 +150,14 @@ public final class SelfCheck implements AutoCloseable {
         "Free some space on that disk, or repair it. The node then recovers by itself.");
   }
 
+  private boolean hasLeader() {
+    return member.silence().compareTo(isolatedAfter) < 0;
+  }
+
   /// Such a node can answer only few calls. While no node has a leader, those that still serve
   /// partitions stay ready.
   private Optional<Finding> isolation() {
-    if (member.silence().compareTo(isolatedAfter) < 0) {
+    if (hasLeader()) {
       return Optional.empty();
     }
     List<PartitionSlot> slots =
@@ -187,10 +207,11 @@ public final class SelfCheck implements AutoCloseable {
     return result.all();
   }
 
-  /// Returns the finding because of which clients should not be sent to this node.
+  /// Returns the finding because of which clients should not be sent to this node. Without a
+  /// leader, a withdrawn node keeps its partitions, and so it stays ready.
   public Optional<Finding> unready() {
     Result now = result;
-    return (now.withdrawn() ? now.failures() : now.notices())
+    return (now.withdrawn() && hasLeader() ? now.failures() : now.notices())
         .stream().filter(Finding::critical).findFirst();
   }
 

@@ -11,6 +11,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.atomic.AtomicLong;
 import org.junit.jupiter.api.Test;
 
 /// Node c is a member, and checks every second that the seed nodes a and b can still call it.
@@ -21,9 +22,9 @@ final class AddressRecheckTest {
 
   private final List<NodeId> asked = new CopyOnWriteArrayList<>();
   private volatile Set<NodeId> down = Set.of();
-  private volatile long nowNanos;
-  private final AddressCheck check =
-      new AddressCheck(C, Set.of(A, B, C), (seed, _, _, _) -> failToCallBack(seed), () -> nowNanos);
+  private final AtomicLong nowNanos = new AtomicLong();
+  private AddressCheck check =
+      new AddressCheck(C, Set.of(A, B, C), (seed, _, _, _) -> failToCallBack(seed), nowNanos::get);
 
   private byte[] failToCallBack(NodeId seed) {
     asked.add(seed);
@@ -37,7 +38,7 @@ final class AddressRecheckTest {
   private Optional<Finding> afterCallsOf(NodeId... callers) {
     Optional<Finding> result = Optional.empty();
     for (int second = 0; second < 10; second++) {
-      nowNanos += Duration.ofSeconds(1).toNanos();
+      nowNanos.addAndGet(Duration.ofSeconds(1).toNanos());
       List.of(callers).forEach(check::calledBy);
       result = check.recheck("c:2330");
     }
@@ -56,6 +57,13 @@ final class AddressRecheckTest {
 
     assertThat(finding.critical()).isFalse();
     assertThat(finding.cause()).contains("by node b").doesNotContain("node a");
+  }
+
+  @Test
+  void onlyWarnsOfTheOnlySeed() {
+    check = new AddressCheck(C, Set.of(A), (seed, _, _, _) -> failToCallBack(seed), nowNanos::get);
+
+    assertThat(afterCallsOf().orElseThrow().critical()).isFalse();
   }
 
   @Test

@@ -11,6 +11,7 @@ import org.junit.jupiter.api.Test;
 @Tag("long")
 final class ClusterProceduresIT {
   private static final String SET_ASIDE = "setting the local Raft log aside";
+  private static final String NO_HANDOVER = "not all partitions were handed over";
 
   @Test
   void growsFromOneNodeToThreeAndThenReplacesAMachine() throws Exception {
@@ -51,6 +52,7 @@ final class ClusterProceduresIT {
       nodes.stop("e", "TERM");
       cluster.awaitHealthy();
 
+      assertThat(nodes.output()).doesNotContain(NO_HANDOVER);
       assertThat(nodes.page("a").path("generation").asLong()).as("no fight").isLessThan(6);
       cluster.assertFailsOver("a");
       cluster.assertNothingLost();
@@ -70,6 +72,7 @@ final class ClusterProceduresIT {
       nodes.stop(removed, "TERM");
 
       cluster.awaitHealthy();
+      assertThat(nodes.output()).doesNotContain(NO_HANDOVER);
       assertThat(nodes.page("d").path("generation").asLong()).as("no fight").isLessThan(4);
       cluster.assertFailsOver(kept.getFirst());
       cluster.assertNothingLost();

@@ -93,6 +93,22 @@ final class SelfCheckIT {
   }
 
   @Test
+  void nodesWithFullDisksStayReadyIfNoLeaderCanMoveTheirPartitions() throws Exception {
+    try (SmallDisk shared = disk();
+        SmallDisk c = disk();
+        LoadedCluster cluster = onDisks(Map.of("a", shared, "b", shared, "c", c))) {
+      shared.fill();
+
+      cluster.awaitDiagnosis("c", "Node a cannot write", "Node b cannot write");
+      await()
+          .atMost(LoadedCluster.PATIENCE)
+          .during(Duration.ofSeconds(5))
+          .until(() -> TestCluster.SEEDS.stream().allMatch(cluster::isReady));
+      cluster.awaitProgress();
+    }
+  }
+
+  @Test
   void aLeaderThatCannotBeCalledStepsAsideAndEvictsNobody() throws Exception {
     try (LoadedCluster cluster = behindLinks()) {
       String leader = cluster.nodes().leader();
@@ -201,7 +217,10 @@ final class SelfCheckIT {
     cluster.nodes().takeOut(name);
     cluster.awaitOwners(cluster.others(name));
     for (String asked : cluster.nodes().names()) {
-      cluster.awaitDiagnosis(asked, "1:", kind, cause);
+      await()
+          .atMost(LoadedCluster.PATIENCE)
+          .untilAsserted(
+              () -> assertThat(cluster.doctor(asked)).startsWith("1:").contains(kind, cause));
     }
     assertThat(cluster.nodes().node(name).output()).contains(cause, "giving up all partitions");
     assertThat(cluster.nodes().leader()).isNotEqualTo(name);
