@@ -95,6 +95,11 @@ public final class TestServer implements AutoCloseable {
     return new TestServer(null, flags);
   }
 
+  /// As [#onStorages(List)], with a given data folder.
+  public static TestServer onStorages(List<String> flags, Path data) {
+    return new TestServer(null, flags, data);
+  }
+
   /// The flags for the storage number `index`.
   public static List<String> storage(int index, String url, String user, String password) {
     String flag = "--storages-" + index;

@@ -30,7 +30,8 @@ final class DatabaseRecorder {
       database.createOutbox(outboxDdl(kind));
       database.blockOutbox();
     }
-    ChildNode node = start(database);
+    Path data = TestDirectories.create("recorded");
+    ChildNode node = start(database, data);
     List<Exchange> exchanges;
     try (ApiClient api = new ApiClient(node::uri)) {
       node.awaitReady(PATIENCE);
@@ -48,7 +49,13 @@ final class DatabaseRecorder {
       if (release.hasLoopsAndMarkers()) {
         new WorkflowQueues(api).fill(release, node.uri());
       }
+      if (release.hasRepairs()) {
+        new RepairQueues(api).fill(release, node.uri());
+      }
       exchanges = EarlierQueues.fill(api);
+      if (release.hasFullRaftLog(kind)) {
+        Thread.sleep(RecordedRaftLog.IDLE);
+      }
     } finally {
       node.stop(PATIENCE);
     }
@@ -56,6 +63,9 @@ final class DatabaseRecorder {
       database.unblockOutbox();
     }
     new Recording(database.lines(), exchanges).write(release, kind);
+    if (release.hasFullRaftLog(kind)) {
+      RecordedRaftLog.write(release, kind, data);
+    }
   }
 
   private String outboxDdl(TextDatabase.Kind kind) throws IOException, InterruptedException {
@@ -69,8 +79,8 @@ final class DatabaseRecorder {
     return ddl;
   }
 
-  private ChildNode start(TextDatabase database) throws IOException, InterruptedException {
-    Path directory = TestDirectories.create("recorded");
+  private ChildNode start(TextDatabase database, Path directory)
+      throws IOException, InterruptedException {
     Map<String, String> settings = new HashMap<>();
     settings.put(ChildNode.variable("data"), directory.toString());
     settings.put(ChildNode.variable("listen"), "127.0.0.1:0");

@@ -1,20 +1,14 @@
 package io.querator.node.recorded;
 
-import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import io.querator.client.QueratorClient;
 import io.querator.client.work.Item;
 import io.querator.client.work.Loop;
 import io.querator.client.work.Worker;
-import io.querator.storage.TestDirectories;
-import java.io.File;
 import java.io.IOException;
 import java.net.URI;
-import java.nio.file.Files;
-import java.nio.file.Path;
 import java.time.Duration;
-import java.util.concurrent.TimeUnit;
 
 /// A workflow that catches a step's error, and then waits in the second round of a loop. Each
 /// step's outcome names the SDK that ran it, so the result shows whether a step has run again.
@@ -36,26 +30,7 @@ final class PaymentWorker {
 
   /// Runs one attempt in a process that has the release's client in place of today's.
   static void runReleased(Release release, URI node) throws IOException, InterruptedException {
-    Path client =
-        release.jar().resolveSibling("lib/querator-client-" + release.version() + "-SNAPSHOT.jar");
-    assertThat(client).exists();
-    Path log = TestDirectories.create("worker").resolve("log");
-    Process worker =
-        new ProcessBuilder(
-                Path.of(System.getProperty("java.home"), "bin", "java").toString(),
-                "-XX:TieredStopAtLevel=1",
-                "-XX:+UseSerialGC",
-                "-cp",
-                client + File.pathSeparator + System.getProperty("java.class.path"),
-                PaymentWorker.class.getName(),
-                node.toString())
-            .redirectErrorStream(true)
-            .redirectOutput(log.toFile())
-            .start();
-    if (!worker.waitFor(2, TimeUnit.MINUTES)) {
-      worker.destroyForcibly();
-    }
-    assertThat(worker.waitFor()).as(Files.readString(log)).isZero();
+    ReleasedProgram.runWithClient(release, PaymentWorker.class, node.toString());
   }
 
   static void main(String[] arguments) {

@@ -86,8 +86,14 @@ final class RecordedDatabasesIT {
       assertThat(database.countOutboxRows()).isEqualTo(OpenOutboxBatch.ROWS);
     }
     Duration offset = Duration.between(Instant.now(), recording.madeAt()).plusHours(1);
+    Path data = TestDirectories.create("server");
+    RecordedRaftLog log =
+        release.hasFullRaftLog(kind) ? RecordedRaftLog.restore(release, kind, data) : null;
 
-    try (TestServer server = start(release.flags(database), offset)) {
+    try (TestServer server = start(release.flags(database), data, offset)) {
+      if (log != null) {
+        log.assertOpenedWhole(server.api());
+      }
       for (Exchange exchange : recording.exchanges()) {
         assertSame(exchange.again(server.api()), exchange, offset);
       }
@@ -115,15 +121,21 @@ final class RecordedDatabasesIT {
         workflows.finish(server.uri());
         RecordedMarker.assertFound(recording, database);
       }
+      if (release.hasRepairs()) {
+        RepairQueues repairs = new RepairQueues(server.api());
+        repairs.checkStatuses();
+        repairs.finish(server.uri());
+      }
     }
   }
 
-  private static TestServer start(List<String> flags, Duration clockOffset) throws IOException {
+  private static TestServer start(List<String> flags, Path data, Duration clockOffset)
+      throws IOException {
     Path file = TestDirectories.create("clock").resolve("offset");
     Files.writeString(file, Long.toString(clockOffset.toMillis()));
     System.setProperty(CLOCK_OFFSET_FILE, file.toString());
     try {
-      return TestServer.onStorages(flags);
+      return TestServer.onStorages(flags, data);
     } finally {
       System.clearProperty(CLOCK_OFFSET_FILE);
     }

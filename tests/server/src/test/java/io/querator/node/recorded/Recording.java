@@ -19,7 +19,7 @@ import java.util.zip.GZIPOutputStream;
 /// @param rows what the database holds
 /// @param exchanges calls that change nothing, and what the node answered that wrote the rows
 record Recording(List<String> rows, List<Exchange> exchanges) {
-  private static final Path FOLDER = Path.of("src", "test", "resources", "recorded");
+  static final Path FOLDER = Path.of("src", "test", "resources", "recorded");
 
   static Recording read(Release release, TextDatabase.Kind kind) throws IOException {
     try (var reader =

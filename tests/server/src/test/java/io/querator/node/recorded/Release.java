@@ -18,7 +18,8 @@ public enum Release {
   V0_2_0,
   V0_3_0,
   V0_4_0,
-  V0_5_0;
+  V0_5_0,
+  V0_6_0;
 
   /// The exit status of `bin/released-jar` in a clone without history.
   private static final int NO_HISTORY = 3;
@@ -46,6 +47,17 @@ public enum Release {
   /// Whether it has the features that [WorkflowQueues] uses, and writes a [RecordedMarker].
   boolean hasLoopsAndMarkers() {
     return compareTo(V0_5_0) >= 0;
+  }
+
+  /// Whether it has the features that [RepairQueues] uses.
+  boolean hasRepairs() {
+    return compareTo(V0_6_0) >= 0;
+  }
+
+  /// Whether its recording has a [RecordedRaftLog]. The log does not depend on the kind of
+  /// database, so only one kind has it.
+  boolean hasFullRaftLog(TextDatabase.Kind kind) {
+    return this == V0_6_0 && kind == TextDatabase.Kind.POSTGRES;
   }
 
   /// The flags of the node that writes this release's recording, and of the node that reads it.
