@@ -49,6 +49,11 @@ public abstract class ForwardingStore implements PartitionStore {
   }
 
   @Override
+  public Optional<Claim> claim(PartitionKey key) {
+    return store.claim(key);
+  }
+
+  @Override
   public long highestGeneration() {
     return store.highestGeneration();
   }

@@ -64,6 +64,10 @@ public interface PartitionStore extends AutoCloseable {
   /// The highest generation that any partition was ever opened with, 0 if none.
   long highestGeneration();
 
+  /// Returns the claim with which a partition was last opened, or empty if the partition does not
+  /// exist or has never been opened.
+  Optional<Claim> claim(PartitionKey key);
+
   /// Takes over partitions by raising their epochs. Each succeeds or fails independently. Waits for
   /// a running turn of the previous owner, and terminates the blocking session after a second. A
   /// database failure fails the whole call. Retry it with a newer claim, or use [#reopen].

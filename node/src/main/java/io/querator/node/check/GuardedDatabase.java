@@ -28,6 +28,7 @@ final class GuardedDatabase implements Supplier<Database> {
           "drop",
           "created",
           "highestGeneration",
+          "claim",
           "open",
           "reopen",
           "commit",

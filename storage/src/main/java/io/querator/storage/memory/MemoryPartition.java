@@ -79,6 +79,10 @@ final class MemoryPartition {
     return lowWater;
   }
 
+  @Nullable Claim claim() {
+    return claim;
+  }
+
   long generation() {
     return claim == null ? 0 : claim.generation();
   }

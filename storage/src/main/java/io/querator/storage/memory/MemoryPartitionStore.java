@@ -35,6 +35,7 @@ import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Set;
 import java.util.function.Function;
@@ -94,6 +95,13 @@ public final class MemoryPartitionStore implements PartitionStore {
   public long highestGeneration() {
     synchronized (lock) {
       return partitions.values().stream().mapToLong(MemoryPartition::generation).max().orElse(0);
+    }
+  }
+
+  @Override
+  public Optional<Claim> claim(PartitionKey key) {
+    synchronized (lock) {
+      return Optional.ofNullable(partitions.get(key)).map(MemoryPartition::claim);
     }
   }
 

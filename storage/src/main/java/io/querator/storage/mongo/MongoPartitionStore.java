@@ -289,6 +289,15 @@ public final class MongoPartitionStore implements PartitionStore {
   }
 
   @Override
+  public Optional<Claim> claim(PartitionKey key) {
+    return MongoErrors.translated(
+        "read the claim of partition " + key,
+        () ->
+            Optional.ofNullable(new PartitionLog(collections.items(key)).head())
+                .map(head -> head.open().claim()));
+  }
+
+  @Override
   public List<OpenResult> open(Map<PartitionKey, Epoch> highestSeen, Claim claim) {
     return MongoErrors.translated(
         "take over partitions",

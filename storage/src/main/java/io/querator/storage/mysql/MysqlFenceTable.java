@@ -53,7 +53,7 @@ final class MysqlFenceTable implements FenceTable {
         new SqlText()
             .add(
                 """
-                SELECT partition_key, epoch, format, COALESCE(generation, -1), COALESCE(version, -1), incarnation FROM \
+                SELECT partition_key, epoch, format, COALESCE(generation, -1), COALESCE(version, -1), incarnation, owner FROM \
                 """)
             .add(tables.fence());
     sql.add(" WHERE partition_key IN ").in(bits(keys)).add(" AND dropped_at IS NULL");
@@ -74,7 +74,12 @@ final class MysqlFenceTable implements FenceTable {
 
   private static Fence fence(ResultSet row) throws SQLException {
     return new Fence(
-        row.getLong(2), row.getInt(3), row.getLong(4), row.getLong(5), uuid(row.getBytes(6)));
+        row.getLong(2),
+        row.getInt(3),
+        row.getLong(4),
+        row.getLong(5),
+        uuid(row.getBytes(6)),
+        row.getString(7));
   }
 
   private static @Nullable UUID uuid(byte @Nullable [] bytes) {

@@ -38,7 +38,7 @@ final class Fences {
       throws SQLException {
     String sql =
         """
-        SELECT partition, epoch, format, coalesce(generation, -1), coalesce(version, -1), incarnation
+        SELECT partition, epoch, format, coalesce(generation, -1), coalesce(version, -1), incarnation, owner
         FROM %s WHERE partition = ANY (?) AND dropped_at IS NULL
         """
             .formatted(tables.fence());
@@ -58,7 +58,8 @@ final class Fences {
         row.getInt(3),
         row.getLong(4),
         row.getLong(5),
-        row.getObject(6, UUID.class));
+        row.getObject(6, UUID.class),
+        row.getString(7));
   }
 
   private static Set<PartitionKey> keys(Connection connection, Query query) throws SQLException {

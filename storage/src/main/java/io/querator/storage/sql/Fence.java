@@ -2,16 +2,22 @@ package io.querator.storage.sql;
 
 import io.querator.storage.Claim;
 import io.querator.storage.state.StateChanges;
+import java.util.Optional;
 import java.util.UUID;
 import org.jspecify.annotations.Nullable;
 
 /// The stored ownership of a partition. Before the first opening, `generation` and `version` are -1
-/// and `incarnation` is null.
+/// and `incarnation` and `owner` are null.
 ///
 /// @param epoch the stored number, which is not checked, so that a bad row can be read with others
 /// @param format version of the partition's data
 public record Fence(
-    long epoch, int format, long generation, long version, @Nullable UUID incarnation) {
+    long epoch,
+    int format,
+    long generation,
+    long version,
+    @Nullable UUID incarnation,
+    @Nullable String owner) {
   /// The format of a new partition, which every released version can open.
   public static final int INITIAL_FORMAT = 1;
 
@@ -33,6 +39,12 @@ public record Fence(
       case JOBS -> JOB_FORMAT;
       case LOOPS -> LOOP_FORMAT;
     };
+  }
+
+  Optional<Claim> claim() {
+    return owner == null || incarnation == null
+        ? Optional.empty()
+        : Optional.of(new Claim(owner, incarnation, generation, version));
   }
 
   /// Whether `claim` holds the partition, or may take it over, with this version of the program.

@@ -201,6 +201,11 @@ public abstract class SqlPartitionStore implements PartitionStore {
   }
 
   @Override
+  public Optional<Claim> claim(PartitionKey key) {
+    return Optional.ofNullable(fences.read(Set.of(key)).get(key)).flatMap(Fence::claim);
+  }
+
+  @Override
   public List<OpenResult> open(Map<PartitionKey, Epoch> highestSeen, Claim claim) {
     return empties.marked(takeOver.open(highestSeen, claim));
   }

@@ -274,6 +274,21 @@ abstract class OwnershipContract extends ContractPart {
     assertThat(another().highestGeneration()).isGreaterThanOrEqualTo(before + 7);
   }
 
+  @Test
+  void knowsTheLatestClaim() {
+    PartitionKey key = created();
+    assertThat(store().claim(key)).isEmpty();
+    opened(key, 1);
+    Claim latest = new Claim("node-2", UUID.randomUUID(), 2, 7);
+
+    Opened opened = (Opened) open(store(), key, latest);
+    committed(batch(opened).items(item(opened, 1)));
+
+    assertThat(another().claim(key)).contains(latest);
+    store().drop(key);
+    assertThat(another().claim(key)).isEmpty();
+  }
+
   // Creating and dropping
 
   @Test
