@@ -207,6 +207,7 @@ public final class NodeService implements AutoCloseable {
     opener =
         new PartitionOpener(thread, storages, missing, losses, hints::isAwaited, context, loadsMax);
     assignment = createAssignment(setup.membership());
+    findings.add(assignment::findings);
     warmUp = new WarmUp(node, storages, context.unobserved());
 
     StoredPartitions stored = new StoredPartitions(thread, storages, catalogue, clock.calendar());

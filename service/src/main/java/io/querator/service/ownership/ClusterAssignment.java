@@ -25,6 +25,8 @@ import io.querator.service.Storage;
 import io.querator.service.Storages;
 import io.querator.service.catalog.MissingPartitions;
 import io.querator.service.routing.PartitionSlot;
+import io.querator.service.stats.Finding;
+import io.querator.service.stats.OtherClusters;
 import io.querator.service.stats.StorageHeartbeats;
 import io.querator.storage.Claim;
 import io.querator.storage.Epoch;
@@ -101,6 +103,7 @@ public final class ClusterAssignment implements OwnershipHost {
   private final Supplier<CompletableFuture<?>> refresh;
   private final Map<PartitionKey, QueuePartition> known = new ConcurrentHashMap<>();
   private final Holdings holdings;
+  private final OtherClusters otherClusters = new OtherClusters();
 
   /// The latest view, until the [ServiceThread] has processed it.
   private final AtomicReference<@Nullable OwnershipView> pendingView = new AtomicReference<>();
@@ -112,6 +115,9 @@ public final class ClusterAssignment implements OwnershipHost {
   private boolean reportScheduled;
 
   private int reportEntries;
+
+  /// Whether a claim is being read. When many partitions are lost at once, one sample is enough.
+  private boolean readingClaim;
 
   /// The partitions that this node has claimed but is still loading, each with the end of its load.
   private final Map<PartitionKey, CompletableFuture<?>> loading = new HashMap<>();
@@ -200,6 +206,7 @@ public final class ClusterAssignment implements OwnershipHost {
   private void take(OwnershipView latest) {
     List<Change> changes = latest.partitions().changesSince(table);
     table = latest.partitions();
+    otherClusters.see(latest.members());
     act(holdings.follow(latest));
     // An attempt to open that is still running notices by itself that it is no longer wanted.
     holdings.reassigned().forEach((key, by) -> act(holdings.lost(key, by, 0)));
@@ -360,6 +367,43 @@ public final class ClusterAssignment implements OwnershipHost {
     });
   }
 
+  /// Like [#fenced], for a partition that this node had open. Unlike a refused opening, that proves
+  /// that another process has been running since.
+  void takenOver(QueuePartition partition, Decision by, Storage storage, String why) {
+    identifyWinner(storage, partition.slot().record().location().key(), by);
+    fenced(partition, by, storage, why);
+  }
+
+  private void identifyWinner(Storage storage, PartitionKey stored, Decision own) {
+    if (readingClaim) {
+      return;
+    }
+    readingClaim = true;
+    thread.runInBackground(() -> {
+      Optional<Claim> winner = askClaim(storage, stored);
+      thread.run(() -> {
+        readingClaim = false;
+        winner.ifPresent(
+            claim -> otherClusters.lost(storage.name(), own, claim, System.nanoTime()));
+      });
+    });
+  }
+
+  private static Optional<Claim> askClaim(Storage storage, PartitionKey stored) {
+    try {
+      return storage.store().claim(stored);
+    } catch (RuntimeException e) {
+      log.atDebug().setCause(e).log("cannot read the claim of a partition");
+      return Optional.empty();
+    }
+  }
+
+  /// Returns a finding for each node of another cluster that fights over this node's partitions.
+  /// Any thread may call this.
+  public List<Finding> findings() {
+    return otherClusters.findings(System.nanoTime());
+  }
+
   private void askGeneration(Storage storage) {
     try {
       seenGeneration = Math.max(seenGeneration, storage.store().highestGeneration());
@@ -511,7 +555,9 @@ public final class ClusterAssignment implements OwnershipHost {
     Decision by = holdings.wantedBy(key).orElse(null);
     if (one != null && by != null && one.slot().isServedHere()) {
       String why = "another node has taken the partition";
-      one.slot().pause(Reason.MOVED).thenRun(() -> thread.run(() -> fenced(one, by, storage, why)));
+      one.slot()
+          .pause(Reason.MOVED)
+          .thenRun(() -> thread.run(() -> takenOver(one, by, storage, why)));
     }
   }
 }

@@ -382,7 +382,7 @@ public final class PartitionOpener {
     if (partition.seal().isPresent()) {
       whenSealed.accept(one, partition);
     } else {
-      assignment().fenced(one, by, storage, "the partition was taken over");
+      assignment().takenOver(one, by, storage, "the partition was taken over");
     }
   }
 }

@@ -125,7 +125,8 @@ public final class ClusterFindings {
 
   private void check() {
     thread.runOnBeat(INTERVAL, this::check);
-    PartitionCheck check = new PartitionCheck(service.member(), peers, storages.all(), outages());
+    PartitionCheck check =
+        new PartitionCheck(service.member(), peers, storages.all(), outages(), otherClusters());
     Set<PartitionName> reportedElsewhere = reportedElsewhere();
     Map<PartitionSlot, Long> stillFailing = new HashMap<>();
     List<Finding> found = new ArrayList<>();
@@ -150,6 +151,14 @@ public final class ClusterFindings {
     partitions = found;
     missingSeeds.see(seeds(), now);
     peers.refresh();
+  }
+
+  /// Returns what this node and the others report about other clusters.
+  private List<Finding> otherClusters() {
+    return Stream.concat(Stream.of(service.findings().current()), peers.byNode().values().stream())
+        .flatMap(List::stream)
+        .filter(finding -> finding.kind().equals(OtherClusters.KIND))
+        .toList();
   }
 
   private static Finding about(PartitionSlot slot, Finding finding) {

@@ -31,15 +31,20 @@ final class PartitionCheck {
   /// What is wrong with all of this node's partitions in a storage, by storage name.
   private final Map<String, Finding> byStorage = new HashMap<>();
 
+  /// A finding about another cluster that uses a storage, by storage name.
+  private final Map<String, Finding> fights = new HashMap<>();
+
   /// During a start, thousands of partitions have the same cause, and choosing a remedy is slow.
   private final Map<String, Finding> byCause = new HashMap<>();
 
   /// @param outages a finding for each storage that this node cannot use
+  /// @param otherClusters the findings of all nodes about [OtherClusters]
   PartitionCheck(
       ClusterMember member,
       PeerFindings peers,
       Collection<Storage> storages,
-      List<Finding> outages) {
+      List<Finding> outages,
+      List<Finding> otherClusters) {
     this.member = member;
     this.peers = peers;
     for (Storage storage : storages) {
@@ -49,6 +54,8 @@ final class PartitionCheck {
       }
     }
     outages.forEach(outage -> byStorage.put(outage.storage(), failing(outage.cause())));
+    otherClusters.forEach(one ->
+        fights.putIfAbsent(one.storage(), Finding.critical(FAILING, one.cause(), one.remedy())));
   }
 
   /// Returns null if nothing is known to be wrong. The finding does not name the partition yet.
@@ -62,9 +69,15 @@ final class PartitionCheck {
     if (ofStorage != null) {
       return ofStorage;
     }
+    Finding own = here(slot, member.node().equals(owner));
+    // The locks and delays that another cluster causes are only symptoms.
+    return own == null ? null : fights.getOrDefault(slot.record().storage(), own);
+  }
+
+  private @Nullable Finding here(PartitionSlot slot, boolean assignedHere) {
     Partition partition = slot.partitionNow();
     if (partition == null) {
-      return notOpen(slot, member.node().equals(owner));
+      return notOpen(slot, assignedHere);
     }
     String problem = partition.problem();
     return problem == null ? null : failing(problem);
