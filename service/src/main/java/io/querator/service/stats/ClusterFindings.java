@@ -36,6 +36,7 @@ public final class ClusterFindings {
   private final Storages storages;
   private final PeerFindings peers;
   private final MissingSeeds missingSeeds = new MissingSeeds();
+  private final DuplicateNodes duplicates = new DuplicateNodes();
 
   /// Since when each partition has failed every check, by [System#nanoTime].
   private Map<PartitionSlot, Long> failingSince = Map.of();
@@ -68,6 +69,12 @@ public final class ClusterFindings {
     service.findings().add(() -> partitions);
     // A node that has not joined knows no owners, and would report partitions that are served.
     service.member().whenAdmitted().thenRun(() -> thread.runOnBeat(INTERVAL, this::check));
+    // Until then, a seed node replays its Raft log, which may contain old duplicates.
+    service.member().whenAdmitted().thenRun(this::watchNames);
+  }
+
+  private void watchNames() {
+    service.member().onChange(view -> duplicates.see(view.members(), System.nanoTime()));
   }
 
   /// Returns the findings of all nodes, the critical ones first. Those of other nodes are a few
@@ -75,7 +82,10 @@ public final class ClusterFindings {
   public List<Reported> all() {
     List<Reported> all = new ArrayList<>();
     // Every node sees the same members, so findings about them are not sent to other nodes.
-    Stream.of(service.findings().current(), missingSeeds.findings())
+    Stream.of(
+            service.findings().current(),
+            missingSeeds.findings(),
+            duplicates.findings(System.nanoTime()))
         .flatMap(List::stream)
         .forEach(one -> all.add(new Reported(service.member().node(), one)));
     peers

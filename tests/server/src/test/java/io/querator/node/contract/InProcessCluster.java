@@ -63,10 +63,15 @@ final class InProcessCluster implements AutoCloseable {
 
   /// Starts a node, and waits only until it listens.
   void start(String name, List<String> settings) {
+    start(name, name, settings);
+  }
+
+  /// Like [#start(String, List)], for a node that calls itself `nodeName` instead of `name`.
+  void start(String name, String nodeName, List<String> settings) {
     List<String> flags = new ArrayList<>(settings);
     flags.addAll(
         List.of(
-            "--name=" + name,
+            "--name=" + nodeName,
             "--listen=127.0.0.1:0",
             "--data=" + data.resolve(name),
             "--cluster-seeds="
