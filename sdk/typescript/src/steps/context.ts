@@ -12,6 +12,7 @@ import type { QueueSettings } from "./queue-settings.js";
 import { Records } from "./records.js";
 import { StepErrors } from "./step-errors.js";
 import { Turns } from "./turns.js";
+import { noteNesting } from "./unreached.js";
 
 /** How steps reach the node, the clock and the log. */
 export interface StepLinks {
@@ -56,6 +57,7 @@ export class StepContext {
   async prepare(step: string): Promise<void> {
     this.#checkNotCancelled(step);
     await Promise.all([this.records.load(), this.errors.tracker?.beforeCall(step)]);
+    if (this.isCurrent && this.branches.insideStep) await noteNesting(this);
     this.errors.guard?.noteCall(step);
     this.#checkNotCancelled(step);
   }

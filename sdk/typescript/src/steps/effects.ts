@@ -48,15 +48,18 @@ export class Effects {
     scope.calls.set(name, call.number);
     errors.tracker?.note("called", call);
     await this.context.prepare(name);
+    const replayed = records.steps.get(scope.storedName(name));
     let stored: Checkpoint;
     try {
       errors.replay(call);
-      stored = records.steps.get(scope.storedName(name)) ?? (await (this.#resumeRejection(call) ?? run(call)));
+      stored = replayed ?? (await (this.#resumeRejection(call) ?? run(call)));
     } catch (error) {
       scope.used.delete(name);
       throw error;
     }
-    const turn = isCurrent ? turns.take(records.positionOf(scope.storedName(name))) : undefined;
+    const position = records.positionOf(scope.storedName(name));
+    if (replayed) scope.lastReplayed = Math.max(scope.lastReplayed, position);
+    const turn = isCurrent ? turns.take(position) : undefined;
     if (stored.rejected) {
       if (turn) await turn;
       throw this.#rejectionOf(call, stored.value);
@@ -123,6 +126,7 @@ export class Effects {
     item.signal.throwIfAborted();
     const stored = records.steps.get(scope.storedName(name)) ?? records.steps.get(name);
     if (!stored) return fallback;
+    (stored.name === name ? outside : scope).read.add(stored.name);
     if (stored.rejected && this.context.isCurrent) {
       throw this.#rejectionOf({ scope: stored.name === name ? outside : scope, name, number: 1 }, stored.value);
     }

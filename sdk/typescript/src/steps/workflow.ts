@@ -7,6 +7,7 @@ import type { Thrown } from "./error-rules.js";
 import { Gathers } from "./gathers.js";
 import { Loops } from "./loops.js";
 import { runOf } from "./scope.js";
+import { warnOfUnreached } from "./unreached.js";
 import { Waits } from "./waits.js";
 
 /**
@@ -96,7 +97,10 @@ export class Workflow {
     branches.end();
     await branches.drain();
     await errors.end(thrown, original);
-    if (!branches.halt) return undefined;
+    if (!branches.halt) {
+      if (this.context.leased.has_checkpoints) await warnOfUnreached(this.context, branches.outside);
+      return undefined;
+    }
     item.signal.throwIfAborted();
     try {
       return (await this.#gathers.split()) ?? this.#waits.split();

@@ -38,6 +38,7 @@ const isInternal = ({ type, name, value = '' }) =>
   type === 'step'
     ? name === 'querator:unreadable' ||
       name === 'querator:stray' ||
+      name === 'querator:nested' ||
       /^querator:(fields|ended|received):/.test(name) ||
       (name.startsWith('deadline:') && isTime(value)) ||
       (name.startsWith('first:') && (value === 'null' || (value.startsWith('"') && name.includes(parsed(value)))))
