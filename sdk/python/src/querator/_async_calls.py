@@ -11,6 +11,7 @@ from dataclasses import dataclass
 from typing import Any
 
 from ._items import Item
+from ._journal import prefixed
 from ._step_call import RunningStep, StepCall, in_step
 from ._step_errors import StepErrors
 from ._verdicts import Reject
@@ -68,7 +69,10 @@ class AsyncCalls:
                 is_fatal = call.attempt.is_failing or (isinstance(error, Reject) and _is_in_task_group())
             if is_fatal and not item.cancelled:
                 with suppress(asyncio.CancelledError):  # The call already has its outcome.
-                    await call.attempt.let_others_proceed(outer)
+                    if isinstance(error, Reject) and not (outer or call.attempt.is_failing):
+                        await _hold_rejection(call, pending.name)
+                    else:
+                        await call.attempt.let_others_proceed(outer)
                     if not isinstance(error, Exception):  # The task with the step's error raises first.
                         await call.attempt.let_others_proceed(outer)
                 item.raise_if_cancelled()
@@ -92,6 +96,17 @@ class AsyncCalls:
                 call.fail(error)
         for pending in list(self._pending):
             call.reject_unawaited(pending.name)
+
+
+async def _hold_rejection(call: StepCall, name: str) -> None:
+    """Lets the other tasks proceed, but in a replay no further than their waits let them the first time."""
+    record = prefixed("querator:raised:", name)
+    if not call.stored(record):
+        await call.attempt.let_others_proceed()
+    if call.stored(record) or call.attempt.waiters:
+        await call.take_late_turn(record)
+    if call.journal.unstored_steps:  # A deploy has added a step, which every replay would interrupt.
+        await call.attempt.let_others_proceed()
 
 
 def _is_unread(task: asyncio.Task[Any]) -> bool:

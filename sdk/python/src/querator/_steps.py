@@ -1,10 +1,11 @@
 """Steps and cursors. Waits, joins and loops build on these functions.
 
 Every attempt runs the handler from its first line. A step claims its name, and looks it up in the job's
-checkpoints (`Journal`). A stored outcome is returned or raised at once. Otherwise the step runs, its outcome
+checkpoints (`Journal`). A stored outcome is returned or raised. Otherwise the step runs, its outcome
 is stored, and only then does the handler get it, decoded from the stored text. The first run and a replay
 therefore see the same thing, and a crash repeats only the steps that were running. Steps are matched by name
-and not by position, so they can run concurrently, and a deploy can add one.
+and not by position, so they can run concurrently, and a deploy can add one. In asyncio, `Turns` hands out
+concurrent outcomes in the order in which they were stored.
 
 An outcome is a value or a `Reject`. Any other error is not replayed, so with strictness 0.6, no step may
 follow from it. For example, `reserve` is stored, `charge` times out, and the handler catches that and calls
@@ -128,8 +129,14 @@ async def run_step(
         if call.attempt.observer:
             function = call.attempt.observer.function_of(call, name, function)
         with _room_for(call, name):
+            if call.turns:
+                await call.turns.let_replay_proceed()
+                call.item.raise_if_cancelled()
             stored = await call.write(name, **await _execute(call, name, function, codec, attempts))
-    value = codec.read(stored)
+    if stored.get("rejected"):
+        await call.take_turn(name)
+    value = codec.read(stored)  # A value that does not fit ends the attempt before another step can start.
+    await call.take_turn(name)
     call.journal.rule.note_progress(call, steps=1)
     return value
 

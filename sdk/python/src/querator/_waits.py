@@ -17,6 +17,9 @@ from ._unread_rejections import watched
 from ._values import read_typed, require_json_type
 from ._verdicts import SignalTimeout, stored_rejection
 
+_ENDED_PREFIX = "querator:ended:"
+_RECEIVED_PREFIX = "querator:received:"
+
 
 async def pause(call: StepCall, name: str, duration: Duration | datetime, signal: str | None) -> bool | None:
     if signal is not None:
@@ -34,6 +37,7 @@ async def pause(call: StepCall, name: str, duration: Duration | datetime, signal
                 await call.load_new_signals()
             await call.write(woken, value=to_json(is_sent(call.signal(signal))))
     end_wait(call)
+    await call.take_late_turn(prefixed(_ENDED_PREFIX, name))
     return bool(call.stored_value(woken)) if signal else None
 
 
@@ -43,6 +47,7 @@ async def wait_for(call: StepCall, name: str, timeout: Duration | None, default:
     await begin_wait(call, name, signal=True)
     arrived = await _first_signal(call, [name], timeout)
     await _take(call, [name])
+    await call.take_late_turn(prefixed(_RECEIVED_PREFIX, name))
     if not arrived:
         if default is ...:
             reason = f"the signal {name!r} did not arrive in time"
@@ -66,6 +71,7 @@ async def wait_for_any(call: StepCall, names: Sequence[str], timeout: Duration |
         await call.write(step, value=to_json(await _first_signal(call, names, timeout)))
     winner = call.stored_value(step)
     await _take(call, [winner] if winner else names)
+    await call.take_late_turn(prefixed(_ENDED_PREFIX, step))
     if not winner:
         reason = f"none of the signals {list(names)} arrived in time"
         raise watched(call, names[0], stored_rejection(reason, SignalTimeout))
