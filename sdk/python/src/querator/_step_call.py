@@ -331,21 +331,23 @@ class StepCall:
         finally:
             self.turns.replayed -= is_replayed
 
-    async def take_late_turn(self, name: str) -> None:
+    async def take_late_turn(self, name: str, has_fitted: bool = False) -> None:
         """Like `take_turn`, for an outcome such as a signal, which does not say when the handler saw it.
 
-        The record `name` stores that position if the handler has other tasks.
+        The record `name` stores that position if the handler has other tasks. It also stores that a signal
+        has fitted its type.
         """
-        if not self.turns:
+        if not self.attempt.policy.since_0_6:
             return
         with self.attempt.running(self.round, nested=True):
             if not self.stored(name):
-                await self.turns.take(math.inf)
-                is_full = self.journal.is_full(with_signals=not self.attempt.can_loop)
+                if self.turns:
+                    await self.turns.take(math.inf)
+                is_needed = has_fitted or (self.turns and self.turns.has_other_callers())
                 is_over = self.attempt.has_failed_step or self.attempt.ending is not None
-                if is_full or is_over or not self.turns.has_other_callers():
+                if not is_needed or is_over or self.journal.is_full(with_signals=not self.attempt.can_loop):
                     return
-                await self.write(name, value="false")
+                await self.write(name, value=to_json(has_fitted))
             await self.take_turn(name)
 
     @contextmanager

@@ -8,14 +8,16 @@ from typing import Any, NoReturn
 from ._attempt import SIGNALS_MAX, Suspended, Wait
 from ._durations import Duration, parse_time
 from ._journal import Json, is_sent, prefixed, require_name
+from ._misfits import misfit_of
 from ._outputs import Gather
 from ._payloads import to_json
 from ._step_call import StepCall
 from ._steps import begin
 from ._strict import warn_once
 from ._unread_rejections import watched
+from ._unreadable import leave_or_warn
 from ._values import read_typed, require_json_type
-from ._verdicts import SignalTimeout, stored_rejection
+from ._verdicts import Reject, SignalTimeout, stored_rejection
 
 _ENDED_PREFIX = "querator:ended:"
 _RECEIVED_PREFIX = "querator:received:"
@@ -47,13 +49,13 @@ async def wait_for(call: StepCall, name: str, timeout: Duration | None, default:
     await begin_wait(call, name, signal=True)
     arrived = await _first_signal(call, [name], timeout)
     await _take(call, [name])
-    await call.take_late_turn(prefixed(_RECEIVED_PREFIX, name))
     if not arrived:
+        await call.take_late_turn(prefixed(_RECEIVED_PREFIX, name))
         if default is ...:
             reason = f"the signal {name!r} did not arrive in time"
             raise watched(call, name, stored_rejection(reason, SignalTimeout))
         return default
-    value = read_signal(call.journal.records[name, True], wanted)
+    value = await _receive(call, name, wanted)
     if expects_bool and not isinstance(value, bool):
         message = "a signal with a boolean default is not a boolean; pass returns=bool, or use strict mode"
         warn_once(message, kind=call.item.kind, signal=name)
@@ -129,6 +131,20 @@ async def _take(call: StepCall, signals: Sequence[str]) -> None:
                 "the loop's state into the signal's name, or use pause with signal for a reminder"
             )
     end_wait(call)
+
+
+async def _receive(call: StepCall, name: str, wanted: Any) -> Any:
+    """Only a signal that has never fitted is the sender's mistake. Otherwise, its type has changed."""
+    record = prefixed(_RECEIVED_PREFIX, name)
+    try:
+        value = read_signal(call.journal.records[name, True], wanted)
+    except Reject as rejection:
+        if call.stored_value(record) and rejection.__cause__:
+            leave_or_warn(call, f"the signal {name!r}", misfit_of(rejection.__cause__, "value"))
+        await call.take_late_turn(record)
+        raise
+    await call.take_late_turn(record, has_fitted=wanted is not Any)
+    return value
 
 
 def read_signal(stored: Json, wanted: Any) -> Any:
