@@ -27,6 +27,8 @@ LOOP_PREFIX = "querator:loop:"
 ROUND_PREFIX = "querator:round:"
 ATTEMPTS_PREFIX = "querator:attempts:"
 UNREADABLE = "querator:unreadable"
+NESTED = "querator:nested"
+UNREACHED = "querator:unreached"
 DJANGO_HISTORY = "django.tasks"
 FRESH = "fresh"
 """Marks a record in the journal that this attempt has written."""
@@ -90,6 +92,12 @@ class Journal:
         self.turns: dict[AbstractEventLoop, Turns] = {}
         self.names: dict[Key, bool] = {}
         """The names that this attempt has used, and whether each can be used again."""
+        self.read: set[Key] = set()
+        """The records that `saved` has read."""
+        self.last_replayed = -1
+        """The latest position of a step that has returned a stored outcome without running."""
+        self.nesting: Key | None = None
+        """The latest `NESTED` record that a call has found or begun to write."""
         self.gathers: set[str] = set()
         """The gathers that the handler has called, even if the job was already waiting."""
         self.gathers_in_threads = False
@@ -125,6 +133,7 @@ class Journal:
         for key in self._by_round.pop((LOOP_PREFIX + finished.loop, finished.number), ()):
             self._count(self.records.pop(key), -1)
             del self.positions[key]
+            self.read.discard(key)
         for key in finished.keys:
             self.names.pop(key, None)
         self.rule.forget(finished)

@@ -32,6 +32,7 @@ from ._policy import require_retired
 from ._step_call import RunningStep, StepCall
 from ._step_values import Codec, value_type
 from ._transactions import ask_for_transaction, require_no_transaction
+from ._unreached import note_nesting
 from ._unread_rejections import require_none_lost
 from ._values import require_json_type
 from ._verdicts import Reject
@@ -82,6 +83,7 @@ async def saved(call: StepCall, name: str, default: object, returns: Any, retire
     await call.load()
     if not (stored := call.stored(name) or call.outside_rounds().stored(name)):
         return default
+    call.journal.read.add((stored["name"], False))
     codec = Codec(call, name, returns or Any, retired, "saved value")
     if returns and not stored.get("rejected") and not call.attempt.policy.since_0_6:
         return codec.decode(
@@ -107,6 +109,8 @@ async def begin(call: StepCall, name: str, signal: bool = False, reusable: bool 
         await call.journal.rule.flush(call)
         if call.attempt.observer and not reusable:
             await call.attempt.observer.reached(call, name)
+    elif call.attempt.policy.since_0_6:
+        await note_nesting(call)
 
 
 @contextmanager
@@ -123,7 +127,11 @@ def repeatable(call: StepCall) -> Iterator[None]:
 async def run_step(
     call: StepCall, name: str, function: Callable[[], object], codec: Codec, attempts: int | None = None
 ) -> Any:
-    if not (stored := call.stored(name)):
+    if stored := call.stored(name):
+        with call.attempt.lock:
+            position = call.journal.positions[call.stored_name(name), False]
+            call.journal.last_replayed = max(call.journal.last_replayed, position)
+    else:
         call.item.raise_if_cancelled()
         require_no_transaction(call)
         if call.attempt.observer:
