@@ -185,11 +185,14 @@ def test_the_copy_of_an_earlier_mode_keeps_the_status(bank, call, status_of):
 
 
 @pytest.mark.parametrize("place", ["inside", "around", "implicit"])
-def test_the_lines_of_the_guide_refuse_a_step_in_a_transaction_of_sqlalchemy(place):
+@pytest.mark.parametrize("api", ["session", "connection"])
+def test_the_lines_of_the_guide_refuse_a_step_in_a_transaction_of_sqlalchemy(place, api):
     import sqlalchemy.orm
 
     tasks = from_guide("in_transaction")["tasks"]
-    sessions = sqlalchemy.orm.sessionmaker(sqlalchemy.create_engine("sqlite://"))
+    engine = sqlalchemy.create_engine("sqlite://")
+    sessions = sqlalchemy.orm.sessionmaker(engine)
+    begin, connect = (sessions.begin, sessions) if api == "session" else (engine.begin, engine.connect)
     with sessions.begin() as setup:
         setup.execute(sqlalchemy.text("CREATE TABLE account AS SELECT 1000 AS balance"))
 
@@ -197,13 +200,13 @@ def test_the_lines_of_the_guide_refuse_a_step_in_a_transaction_of_sqlalchemy(pla
         session.execute(sqlalchemy.text("UPDATE account SET balance = balance - 100"))
 
     def debit_and_commit():
-        with sessions.begin() as session:
+        with begin() as session:
             debit(session)
 
     @tasks.task
     def transfer():
         if place != "inside":
-            with sessions.begin() if place == "around" else sessions() as session:
+            with begin() if place == "around" else connect() as session:
                 current_item().once("debit", lambda: debit(session))
         else:
             current_item().once("debit", debit_and_commit)
