@@ -7,6 +7,7 @@ import io.querator.chaos.cluster.Storage;
 import io.querator.chaos.fault.FaultKind;
 import io.querator.chaos.outbox.OrderRoute;
 import io.querator.cli.shell.Arguments;
+import io.querator.fault.SmallDisk;
 import io.querator.release.ReleasedJar;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -244,7 +245,7 @@ final class ChaosFlags {
         nodes,
         time,
         seed,
-        faults == null ? defaultFaults(storage, second) : faults(faults, storage),
+        faults == null ? defaultFaults(storage, second, jars) : faults(faults, storage),
         requireNonNullElse(report, root.resolve("target/chaos/seed-" + seed)),
         jars,
         namespaces,
@@ -275,13 +276,15 @@ final class ChaosFlags {
     }
   }
 
-  private List<FaultKind> defaultFaults(Storage storage, @Nullable Storage second) {
+  private List<FaultKind> defaultFaults(Storage storage, @Nullable Storage second, Jars jars) {
     List<FaultKind> quickFaults = replicated ? replicaFaults(storage) : QUICK_FAULTS;
     return (quick ? quickFaults : FaultKind.all())
         .stream()
             .filter(kind -> !kind.isMistake())
             .filter(kind -> namespaces || !kind.needsNamespaces())
             .filter(kind -> Options.fits(kind, storage, second))
+            .filter(kind -> Options.fitsNodes(kind, jars, namespaces))
+            .filter(kind -> kind != FaultKind.FILL_RAFT_DISK || SmallDisk.canMount())
             .toList();
   }
 

@@ -6,6 +6,7 @@ import io.querator.chaos.diagnosis.Examiner;
 import io.querator.chaos.diagnosis.Outages;
 import io.querator.chaos.fault.FaultKind;
 import io.querator.chaos.fault.Injector;
+import io.querator.chaos.fault.LastingFaults;
 import io.querator.chaos.fault.Mistakes;
 import io.querator.chaos.fault.Plan;
 import io.querator.chaos.history.Entry;
@@ -213,7 +214,8 @@ public final class ChaosRun {
         boolean _ = end.await(WARM_UP.toMillis(), TimeUnit.MILLISECONDS);
         long faultsNanos = System.nanoTime();
         Plan plan = Plan.of(options.seed(), options.faults(), options.time().toMillis());
-        new Injector(cluster, mistakes, history, clock, progress).run(plan, end);
+        LastingFaults lasting = new LastingFaults(cluster, examiner, history, clock, progress);
+        new Injector(cluster, mistakes, lasting, history, clock, progress).run(plan, end);
         long rest = options.time().toNanos() - (System.nanoTime() - faultsNanos);
         if (options.faults().contains(FaultKind.PROMOTE_LAGGING)) {
           rest = Math.max(rest, AFTER_LAG.toNanos());

@@ -119,6 +119,12 @@ public record Options(
         throw new UsageException(
             kind.text() + " cannot be combined with --second, --upgrade-from or --load 0");
       }
+      if (!fitsNodes(kind, jars, namespaces)) {
+        throw new UsageException(
+            kind.text()
+                + " cannot be combined with "
+                + (jars.isMixed() ? "--upgrade-from" : "--namespaces"));
+      }
       if (!fits(kind, storage, second)) {
         throw new UsageException(kind.text() + " cannot be done to --storage " + storage.text());
       }
@@ -159,11 +165,23 @@ public record Options(
     return !(storage instanceof Storage.Replicated) && !jars.isMixed() && !namespaces;
   }
 
+  /// Older versions do not survive the lasting faults. In a namespace, the run cannot reach a debug
+  /// port on the node's loopback interface.
+  static boolean fitsNodes(FaultKind kind, Jars jars, boolean namespaces) {
+    return !(kind.isLasting() && jars.isMixed()) && !(kind == FaultKind.HANG_SERVICE && namespaces);
+  }
+
   /// @param realProcesses whether the nodes take JVM options
   Set<NodeFeature> features(boolean realProcesses) {
     Set<NodeFeature> features = new HashSet<>();
     if (realProcesses) {
       features.add(NodeFeature.SMALL_RAFT_FILES);
+    }
+    if (faults.contains(FaultKind.FILL_RAFT_DISK)) {
+      features.add(NodeFeature.SMALL_DISKS);
+    }
+    if (faults.contains(FaultKind.HANG_SERVICE)) {
+      features.add(NodeFeature.DEBUG_PORTS);
     }
     if (orders > 0) {
       features.add(route.pgpool() ? NodeFeature.PGPOOL_OUTBOX : NodeFeature.OUTBOX);

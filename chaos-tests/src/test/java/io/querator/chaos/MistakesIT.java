@@ -54,6 +54,11 @@ final class MistakesIT {
         .as("see %s", report.page())
         .isEmpty();
     assertThat(report.figures().operationsCoverage().unchecked())
-        .containsOnly(Rule.A_NEW_PASSWORD_IS_USED, Rule.A_CLOCK_JUMP_IS_FOLLOWED);
+        .containsOnly(
+            Rule.A_NEW_PASSWORD_IS_USED,
+            Rule.A_CLOCK_JUMP_IS_FOLLOWED,
+            Rule.A_BROKEN_FAILOVER_IS_REPORTED,
+            Rule.A_BROKEN_NODE_IS_NAMED,
+            Rule.A_REPAIRED_CLUSTER_FAILS_OVER);
   }
 }

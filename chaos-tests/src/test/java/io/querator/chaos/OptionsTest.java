@@ -8,6 +8,7 @@ import io.querator.chaos.cluster.NodeFeature;
 import io.querator.chaos.cluster.Storage;
 import io.querator.chaos.fault.FaultKind;
 import io.querator.chaos.outbox.OrderRoute;
+import io.querator.fault.SmallDisk;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -36,6 +37,7 @@ class OptionsTest {
                 FaultKind.all().stream()
                     .filter(kind -> !kind.needsNamespaces() && kind != FaultKind.MOVE_PARTITIONS)
                     .filter(kind -> !kind.needsReplicas() && !kind.isMistake())
+                    .filter(kind -> kind != FaultKind.FILL_RAFT_DISK || SmallDisk.canMount())
                     .toList(),
                 Path.of("/project/target/chaos/seed-42"),
                 new Jars(JAR, JAR),
@@ -76,7 +78,10 @@ class OptionsTest {
         .isEqualTo(
             FaultKind.all().stream()
                 .filter(kind -> !kind.needsReplicas() && !kind.isMistake())
+                .filter(kind -> kind != FaultKind.FILL_RAFT_DISK || SmallDisk.canMount())
+                .filter(kind -> kind != FaultKind.HANG_SERVICE)
                 .toList());
+    assertThat(of("--upgrade-from /old.jar").faults()).isNotEmpty().noneMatch(FaultKind::isLasting);
     assertThat(of("--second mysql").second()).isEqualTo(Storage.Own.MYSQL);
     assertThat(of("--faults unplug-node --namespaces").namespaces()).isTrue();
     assertThat(of("--faults none").faults()).isEmpty();
@@ -131,9 +136,9 @@ class OptionsTest {
 
   @Test
   void routeOrdersThroughPgpoolOrATopic() {
-    assertThat(of("--load 0 --orders 7 --pgpool").features(false))
+    assertThat(of("--load 0 --orders 7 --pgpool --faults none").features(false))
         .containsOnly(NodeFeature.PGPOOL_OUTBOX);
-    assertThat(of("--load 0 --orders 7 --topic").features(false))
+    assertThat(of("--load 0 --orders 7 --topic --faults none").features(false))
         .containsOnly(NodeFeature.OUTBOX, NodeFeature.PUSH);
     assertThatThrownBy(() -> of("--quick --pgpool")).hasMessageContaining("need --orders");
     assertThatThrownBy(() -> of("--topic --namespaces")).hasMessageContaining("--topic cannot");
@@ -247,6 +252,8 @@ class OptionsTest {
         "--minutes x",
         "--faults kill-node,",
         "--faults unplug-node",
+        "--faults hang-service --namespaces",
+        "--faults lose-folders --upgrade-from /old.jar",
         "--what"
       })
   void refuseWhatTheyDoNotKnow(String text) {

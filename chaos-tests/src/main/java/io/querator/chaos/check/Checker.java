@@ -15,7 +15,8 @@ public final class Checker {
   /// @param bursts how many short histories were searched for an order
   /// @param overrunNanos how long after its request timeout the latest call has ended
   /// @param cases how many cases each rule about cancels, redrives and sagas has checked
-  /// @param operationsCases the same for the rules about mistakes and their diagnosis
+  /// @param operationsCases the same for the rules about mistakes, lasting faults and their
+  ///   diagnosis
   public record Verdict(
       List<Violation> violations,
       long bursts,
@@ -53,6 +54,7 @@ public final class Checker {
     violations.addAll(RollbackRules.check(recorded));
     violations.addAll(CompactionRule.check(recorded));
     List<Findings> operations = new ArrayList<>(DiagnosisRules.check(recorded, evidence));
+    operations.addAll(FailoverRules.check(recorded));
     operations.addAll(ServiceRules.check(history));
     operations.forEach(findings -> violations.addAll(findings.violations()));
     return new Verdict(

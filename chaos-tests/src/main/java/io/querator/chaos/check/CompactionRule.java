@@ -16,7 +16,8 @@ final class CompactionRule {
   private static final Duration INTERVAL = Duration.ofSeconds(30);
 
   /// The faults during which the log may not grow.
-  private static final Set<String> STOP_THE_LOG = Set.of("lose-majority");
+  private static final Set<String> STOP_THE_LOG =
+      Set.of("lose-majority", "lose-folders", "fill-raft-disk");
 
   private CompactionRule() {}
 

@@ -87,7 +87,7 @@ final class DiagnosisRules {
   private Stream<Entry.Fault> faultsOf(String target, Span span) {
     return faults.stream()
         .filter(fault -> fault.span().overlaps(span))
-        .filter(fault -> List.of(fault.target().split(" ", -1)).contains(target));
+        .filter(fault -> fault.targets().contains(target));
   }
 
   private void checkOutage(String queue, Diagnosis diagnosis) {

@@ -101,6 +101,16 @@ public enum Rule {
   /// partition and a cause, and `cluster_partitions_not_serving` is above 0 on some node. During
   /// `lock-table`, the cause mentions the lock.
   AN_OUTAGE_IS_DIAGNOSED,
+  /// If a majority of the seed nodes has been broken for 20 s, or a node still owns partitions
+  /// after being broken for that long, `doctor` has a warning or a critical finding about the
+  /// cluster.
+  A_BROKEN_FAILOVER_IS_REPORTED,
+  /// If a node has had a full disk or a hung service thread for 20 s, or could not be called for
+  /// that long, `doctor` exits with 1 and reports that cause, whichever node it asks.
+  A_BROKEN_NODE_IS_NAMED,
+  /// After a lasting fault, all nodes form one cluster within 30 s. When its leader is paused, the
+  /// other nodes serve all partitions within 30 s.
+  A_REPAIRED_CLUSTER_FAILS_OVER,
   /// On average, a seed node compacts its Raft log at least every 30 s, apart from its first 20 s
   /// and from the time in which the log cannot grow.
   THE_RAFT_LOG_IS_COMPACTED,

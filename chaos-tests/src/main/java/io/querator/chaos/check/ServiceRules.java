@@ -5,7 +5,7 @@ import io.querator.chaos.history.ServiceCheck;
 import java.util.List;
 import java.util.stream.Stream;
 
-/// The rules about the calls that must succeed during an operator's mistake.
+/// The rules about the calls that must succeed during an operator's mistake, or after a repair.
 final class ServiceRules {
   private ServiceRules() {}
 
@@ -31,6 +31,7 @@ final class ServiceRules {
     return switch (subject) {
       case OTHER_PARTITIONS -> Rule.A_FAULT_STAYS_WHERE_IT_IS;
       case NEW_PASSWORD -> Rule.A_NEW_PASSWORD_IS_USED;
+      case FAILOVER -> Rule.A_REPAIRED_CLUSTER_FAILS_OVER;
       case DUE_ITEM -> Rule.A_CLOCK_JUMP_IS_FOLLOWED;
     };
   }

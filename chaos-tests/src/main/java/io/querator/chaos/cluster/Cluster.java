@@ -14,6 +14,7 @@ import io.querator.client.QueratorException;
 import io.querator.client.ReplyCode;
 import io.querator.client.message.ClusterNodeRequest;
 import io.querator.client.message.StoragesDrainRequest;
+import io.querator.fault.DebugPort;
 import io.querator.fault.Link;
 import java.io.IOException;
 import java.net.InetAddress;
@@ -24,7 +25,6 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.Comparator;
 import java.util.HashMap;
 import java.util.HexFormat;
 import java.util.List;
@@ -80,7 +80,9 @@ public final class Cluster implements AutoCloseable {
   /// The ports where nodes reach each other.
   private final Map<String, Integer> peerPorts = new TreeMap<>();
 
-  private final List<String> seeds = new ArrayList<>();
+  private volatile List<String> seeds;
+  private final DataFolders folders;
+  private final Map<String, DebugPort> debugPorts = new HashMap<>();
   private final Map<String, AgingSeed> agingSeeds = new ConcurrentSkipListMap<>();
   private final HostSource hostSource;
   private final Map<String, Host> hosts = new ConcurrentHashMap<>();
@@ -137,6 +139,14 @@ public final class Cluster implements AutoCloseable {
     Path directory = processes.directory();
     this.logDirectory = Files.createDirectories(logDirectory);
     removeEarlierLogs();
+    seeds =
+        IntStream.rangeClosed(1, Math.min(5, size - 1 + size % 2)).mapToObj(i -> "n" + i).toList();
+    folders = new DataFolders(processes);
+    if (features.contains(NodeFeature.SMALL_DISKS)) {
+      for (String seed : seeds) {
+        folders.mountDisk(seed);
+      }
+    }
     pgpool = features.contains(NodeFeature.PGPOOL_OUTBOX) ? new PgpoolDatabase() : null;
     database = storage.start(directory.resolve("postgres"));
     second = other == null ? null : other.start(directory.resolve("second"));
@@ -144,9 +154,6 @@ public final class Cluster implements AutoCloseable {
         features.contains(NodeFeature.MAINTENANCE) ? new Maintenance(database, directory) : null;
     balancer = new Balancer();
     operator = QueratorClient.to(balancer.uri());
-    for (int i = 1; i <= Math.min(5, size - 1 + size % 2); i++) {
-      seeds.add("n" + i);
-    }
     for (String seed : seeds) {
       prepare(seed);
     }
@@ -183,9 +190,25 @@ public final class Cluster implements AutoCloseable {
     return seeds.contains(name);
   }
 
-  /// The running seed nodes that use small Raft log files.
+  public List<String> seeds() {
+    return seeds;
+  }
+
+  /// The seed nodes that use small Raft log files, are running, and have become ready. A start can
+  /// take a minute on a busy machine, and the log does not grow meanwhile.
   public List<AgingSeed> agingSeeds() {
-    return agingSeeds.values().stream().filter(seed -> seed.process().isAlive()).toList();
+    return agingSeeds.values().stream()
+        .filter(seed -> seed.process().isAlive() && seed.process().readyUri().isPresent())
+        .toList();
+  }
+
+  public DataFolders folders() {
+    return folders;
+  }
+
+  /// Needs [NodeFeature#DEBUG_PORTS].
+  public DebugPort debugPort(String name) {
+    return Objects.requireNonNull(debugPorts.get(name), name);
   }
 
   public Database database() {
@@ -256,6 +279,16 @@ public final class Cluster implements AutoCloseable {
 
   // Nodes come and go
 
+  /// Sets the list of seed nodes that each node gets at its next start.
+  public void changeSeeds(List<String> names) throws IOException, InterruptedException {
+    for (String name : names) {
+      if (!peerPorts.containsKey(name)) {
+        prepare(name);
+      }
+    }
+    seeds = List.copyOf(names);
+  }
+
   /// Starts a node, and waits until it serves.
   public void start(String name) throws IOException, InterruptedException {
     begin(name);
@@ -307,9 +340,9 @@ public final class Cluster implements AutoCloseable {
     }
     settings.put(ChildNode.variable("name"), name);
     settings.put(ChildNode.variable("listen"), address + 0);
-    settings.put(ChildNode.variable("data"), processes.home(name).toString());
+    settings.put(ChildNode.variable("data"), folders.of(name).toString());
     settings.put(ChildNode.variable("cluster.secret"), secret);
-    settings.put(ChildNode.variable("cluster.seeds"), seeds(name));
+    settings.put(ChildNode.variable("cluster.seeds"), seedList(name));
     settings.put(ChildNode.variable("cluster.listen"), address + own);
     if (!isSeed(name)) {
       Link toThis =
@@ -326,14 +359,26 @@ public final class Cluster implements AutoCloseable {
         };
     // The older version of an upgrade may not know the property.
     boolean ages = features.contains(NodeFeature.SMALL_RAFT_FILES) && jar.equals(jars.later());
-    List<String> jvm = ages ? List.of("-Dquerator.raft-file-bytes=" + RAFT_FILE_BYTES) : List.of();
     NodeChild node =
         processes.startNode(
-            new Processes.NodeLaunch(name, jar, host(name).prefix(), jvm, settings, output));
+            new Processes.NodeLaunch(
+                name, jar, host(name).prefix(), jvmOptions(name, ages), settings, output));
     nodes.put(name, node);
     if (ages && isSeed(name)) {
-      agingSeeds.put(name, new AgingSeed(name, node, processes.home(name).resolve("raft")));
+      agingSeeds.put(name, new AgingSeed(name, node, folders.raft(name)));
     }
+  }
+
+  private List<String> jvmOptions(String name, boolean ages) throws IOException {
+    List<String> options = new ArrayList<>();
+    if (ages) {
+      options.add("-Dquerator.raft-file-bytes=" + RAFT_FILE_BYTES);
+    }
+    if (features.contains(NodeFeature.DEBUG_PORTS)) {
+      debugPorts.put(name, new DebugPort(processes.freePort()));
+      options.add(debugPort(name).jvmOption());
+    }
+    return options;
   }
 
   private void removeEarlierLogs() throws IOException {
@@ -395,7 +440,7 @@ public final class Cluster implements AutoCloseable {
   }
 
   /// The seeds as this node reaches them: each by a link of its own.
-  private String seeds(String name) throws IOException {
+  private String seedList(String name) throws IOException {
     List<String> list = new ArrayList<>();
     for (String seed : seeds) {
       list.add(seed + "=" + seedAddress(name, seed));
@@ -495,19 +540,6 @@ public final class Cluster implements AutoCloseable {
     return ClusterNodeRequest.newBuilder().setNode(name).build();
   }
 
-  /// Has a node, which must not run, lose its part of the table of who owns what.
-  public void wipe(String name) throws IOException {
-    Path raft = processes.home(name).resolve("raft");
-    if (!Files.exists(raft)) {
-      return;
-    }
-    try (Stream<Path> files = Files.walk(raft)) {
-      for (Path file : files.sorted(Comparator.reverseOrder()).toList()) {
-        Files.delete(file);
-      }
-    }
-  }
-
   /// Takes a node away that has ended, for good.
   public void remove(String name) throws IOException {
     Link link = clientLinks.remove(name);
@@ -582,9 +614,15 @@ public final class Cluster implements AutoCloseable {
     return Optional.empty();
   }
 
+  /// The leader according to the first node that answers, or an empty string.
+  public String leader() throws InterruptedException {
+    return page().map(page -> page.path("leader").asText("")).orElse("");
+  }
+
   @Override
   public void close() throws IOException {
     try (processes;
+        folders;
         pgpool;
         second;
         database;

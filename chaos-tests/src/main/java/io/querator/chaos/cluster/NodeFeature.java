@@ -12,5 +12,10 @@ public enum NodeFeature {
   PUSH,
   /// The nodes begin a new Raft log file after a few entries, so that they compact their logs as
   /// often as Atomix allows.
-  SMALL_RAFT_FILES
+  SMALL_RAFT_FILES,
+  /// Each of the first seed nodes has its data folder on a disk that can be filled. Needs Linux and
+  /// root.
+  SMALL_DISKS,
+  /// The nodes accept a debugger on a loopback port.
+  DEBUG_PORTS
 }

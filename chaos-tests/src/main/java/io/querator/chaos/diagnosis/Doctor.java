@@ -17,7 +17,8 @@ import java.util.Optional;
 ///
 /// @param status the exit status, or -1 if the command did not end in time
 /// @param problems the critical findings, or all output if that is not a list of findings
-record Doctor(int status, List<Diagnosis.Problem> problems) {
+/// @param alerts the warnings and the critical findings
+record Doctor(int status, List<Diagnosis.Problem> problems, List<Diagnosis.Alert> alerts) {
   private static final Duration TIMEOUT = Duration.ofMinutes(2);
 
   static Doctor run(Path jar, URI node) throws IOException, InterruptedException {
@@ -32,7 +33,7 @@ record Doctor(int status, List<Diagnosis.Problem> problems) {
     Process process = builder.start();
     try {
       int status = process.waitFor(TIMEOUT) ? process.exitValue() : -1;
-      return new Doctor(status, problems(Files.readString(output), Files.readString(errors)));
+      return of(status, Files.readString(output), Files.readString(errors));
     } finally {
       process.destroyForcibly();
       for (Path path : List.of(output, errors, directory)) {
@@ -50,18 +51,31 @@ record Doctor(int status, List<Diagnosis.Problem> problems) {
     return command;
   }
 
-  private static List<Diagnosis.Problem> problems(String output, String errors) {
+  private static Doctor of(int status, String output, String errors) {
     Optional<JsonNode> findings = Json.document(output).filter(JsonNode::isArray);
     if (findings.isEmpty()) {
-      return List.of(new Diagnosis.Problem(output + errors, "", List.of()));
+      return new Doctor(
+          status, List.of(new Diagnosis.Problem(output + errors, "", List.of())), List.of());
     }
     List<Diagnosis.Problem> problems = new ArrayList<>();
+    List<Diagnosis.Alert> alerts = new ArrayList<>();
     for (JsonNode finding : findings.get()) {
-      if (finding.path("status").asText().equals("critical")) {
+      String severity = finding.path("status").asText();
+      if (severity.equals("critical")) {
         problems.add(problem(finding));
       }
+      if (severity.equals("critical") || severity.equals("warning")) {
+        alerts.add(alert(finding));
+      }
     }
-    return problems;
+    return new Doctor(status, problems, alerts);
+  }
+
+  private static Diagnosis.Alert alert(JsonNode finding) {
+    return new Diagnosis.Alert(
+        finding.path("check").asText(),
+        finding.path("kind").asText(),
+        finding.path("finding").asText());
   }
 
   private static Diagnosis.Problem problem(JsonNode finding) {

@@ -18,8 +18,8 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.LongSupplier;
 
-/// Decides when to record a [Diagnosis]. A run without a long outage or a mistake records none, and
-/// starts no process for it. Safe for use by many threads.
+/// Decides when to record a [Diagnosis]. A run without a long outage, a lasting fault or a mistake
+/// records none, and starts no process for it. Safe for use by many threads.
 public final class Examiner {
   private static final String PAGING_METRIC = "cluster_partitions_not_serving";
   private static final long POLL_MILLIS = 500;
@@ -62,6 +62,13 @@ public final class Examiner {
     }
   }
 
+  /// Records a diagnosis of each running node, because an operator may ask any of them.
+  public void examineEachNode() throws IOException, InterruptedException {
+    for (String node : cluster.living()) {
+      examine(node, false).ifPresent(history::add);
+    }
+  }
+
   /// Whether the diagnosis of an outage has been recorded since the last [#examineRepair].
   public boolean hasExaminedAnOutage() {
     return outageExamined;
@@ -89,17 +96,46 @@ public final class Examiner {
     List<String> nodes = new ArrayList<>(cluster.living());
     Collections.rotate(nodes, turn.getAndIncrement());
     for (String node : nodes) {
-      Optional<URI> uri = cluster.uri(node);
-      if (uri.isPresent()) {
-        long start = clock.getAsLong();
-        Doctor doctor = Doctor.run(jar, uri.get());
-        long notServing = notServing();
-        Span span = new Span(start, clock.getAsLong());
-        return Optional.of(
-            new Diagnosis(span, node, healed, doctor.status(), doctor.problems(), notServing));
+      Optional<Diagnosis> diagnosis = examine(node, healed);
+      if (diagnosis.isPresent()) {
+        return diagnosis;
       }
     }
     return Optional.empty();
+  }
+
+  /// @return empty if the node is not running, or is still starting
+  private Optional<Diagnosis> examine(String node, boolean healed)
+      throws IOException, InterruptedException {
+    Optional<URI> uri = cluster.uri(node);
+    if (uri.isEmpty()) {
+      return Optional.empty();
+    }
+    long start = clock.getAsLong();
+    Doctor doctor = Doctor.run(jar, uri.get());
+    long notServing = notServing();
+    List<String> owners = owners(node);
+    return Optional.of(
+        new Diagnosis(
+            new Span(start, clock.getAsLong()),
+            node,
+            healed,
+            doctor.status(),
+            doctor.problems(),
+            notServing,
+            doctor.alerts(),
+            cluster.seeds(),
+            owners));
+  }
+
+  /// The nodes that own partitions according to `node`, or none if it does not answer.
+  private List<String> owners(String node) throws InterruptedException {
+    return cluster.page(node).stream()
+        .flatMap(page -> page.path("partitions").valueStream())
+        .filter(partition -> partition.hasNonNull("owner"))
+        .map(partition -> partition.path("owner").asText())
+        .distinct()
+        .toList();
   }
 
   /// The maximum over the nodes that answer, as in the alert that the manual recommends.

@@ -85,7 +85,19 @@ public enum FaultKind {
   /// A node's wall clock jumps forward by an hour to the right time, as after a sleep.
   JUMP_CLOCK,
   /// The database password and the nodes' password file change, and all sessions end.
-  ROTATE_PASSWORD;
+  ROTATE_PASSWORD,
+  /// The disk under the data folder of a seed node is full, or the disks of a majority are.
+  FILL_RAFT_DISK,
+  /// A node can call the other nodes, but their calls do not reach it.
+  CUT_CALLS,
+  /// The service thread of a node is suspended, while its other threads keep running.
+  HANG_SERVICE,
+  /// A majority of the seed nodes restarts without Raft logs. The others return later with theirs.
+  LOSE_FOLDERS,
+  /// All nodes stop, and start with other seed nodes and their old folders. The same happens back.
+  CHANGE_SEEDS,
+  /// As CHANGE_SEEDS, but the nodes restart one at a time.
+  ROLL_SEEDS;
 
   /// Of a cluster, which a fault breaks or relies on.
   private enum Part {
@@ -122,10 +134,14 @@ public enum FaultKind {
 
   /// Whether one of them cannot begin, or not be repaired, while the other is under way.
   boolean excludes(FaultKind other) {
-    return isMistake()
-        || other.isMistake()
+    return isAlone()
+        || other.isAlone()
         || !Collections.disjoint(breaks(), other.needs())
         || !Collections.disjoint(needs(), other.breaks());
+  }
+
+  private boolean isAlone() {
+    return isMistake() || isLasting();
   }
 
   /// Whether a node that starts would wait for its end.
@@ -154,6 +170,14 @@ public enum FaultKind {
     return switch (this) {
       case START_ON_COPY, REDIRECT_TO_COPY, MOVE_SEED, LOCK_TABLE, JUMP_CLOCK, ROTATE_PASSWORD ->
           true;
+      default -> false;
+    };
+  }
+
+  /// Whether it is one of the [LastingFaults], which older versions do not survive.
+  public boolean isLasting() {
+    return switch (this) {
+      case FILL_RAFT_DISK, CUT_CALLS, HANG_SERVICE, LOSE_FOLDERS, CHANGE_SEEDS, ROLL_SEEDS -> true;
       default -> false;
     };
   }

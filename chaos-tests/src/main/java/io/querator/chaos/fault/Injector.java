@@ -38,6 +38,7 @@ public final class Injector {
 
   private final Cluster cluster;
   private final Mistakes mistakes;
+  private final LastingFaults lasting;
   private final History history;
   private final LongSupplier clock;
   private final Consumer<String> progress;
@@ -63,7 +64,7 @@ public final class Injector {
   private record Mend(long atNanos, Action action, FaultKind kind, String target, long since) {}
 
   @FunctionalInterface
-  private interface Action {
+  interface Action {
     void act() throws IOException, InterruptedException;
   }
 
@@ -72,11 +73,13 @@ public final class Injector {
   public Injector(
       Cluster cluster,
       Mistakes mistakes,
+      LastingFaults lasting,
       History history,
       LongSupplier clock,
       Consumer<String> progress) {
     this.cluster = cluster;
     this.mistakes = mistakes;
+    this.lasting = lasting;
     this.history = history;
     this.clock = clock;
     this.progress = progress;
@@ -202,7 +205,9 @@ public final class Injector {
           ROLL_BACK ->
           onReplicas(step);
       case START_ON_COPY, REDIRECT_TO_COPY, MOVE_SEED, LOCK_TABLE, JUMP_CLOCK, ROTATE_PASSWORD ->
-          makeMistake(step);
+          alone(step, () -> mistakes.run(step));
+      case FILL_RAFT_DISK, CUT_CALLS, HANG_SERVICE, LOSE_FOLDERS, CHANGE_SEEDS, ROLL_SEEDS ->
+          alone(step, () -> lasting.run(step));
       case REFUSE_DATABASE -> onLinks(step, cluster.databaseLinks(), Link::refuse);
       case LOSE_COMMITS ->
           onLinks(step, cluster.databaseLinks(), link -> link.set(Condition.OPEN, Condition.LOST));
@@ -262,7 +267,7 @@ public final class Injector {
   }
 
   private String leader(Plan.Step step) throws InterruptedException {
-    String leader = cluster.page().map(page -> page.path("leader").asText("")).orElse("");
+    String leader = cluster.leader();
     return cluster.living().contains(leader) && !busy.contains(leader) && !any(step).isEmpty()
         ? leader
         : any(step);
@@ -357,10 +362,10 @@ public final class Injector {
         postponing(step.endMillis(), () -> faults.end(step.kind())));
   }
 
-  /// Postpones the plan by as much as the mistake and its checks take longer than planned.
-  private void makeMistake(Plan.Step step) throws IOException, InterruptedException {
+  /// Postpones the plan by as much as the fault and its checks take longer than planned.
+  private void alone(Plan.Step step, Action fault) throws IOException, InterruptedException {
     long plannedEnd = clock.getAsLong() + step.lastsMillis() * NANOS_PER_MILLI;
-    mistakes.run(step);
+    fault.act();
     postponedNanos += Math.max(0, clock.getAsLong() - plannedEnd);
   }
 
@@ -381,7 +386,7 @@ public final class Injector {
         () -> cluster.kill(node),
         () -> {
           if (wipe) {
-            cluster.wipe(node);
+            cluster.folders().wipe(node);
           }
           cluster.start(node);
         });

@@ -244,6 +244,11 @@ public sealed interface Entry {
   record Fault(Span span, String kind, String target, boolean planned) implements Entry {
     /// The target of faults of the database's servers.
     public static final String DATABASE = "database";
+
+    /// The target may name several nodes.
+    public List<String> targets() {
+      return List.of(target.split(" ", -1));
+    }
   }
 
   /// A standby was promoted that had not received the primary's last commits.

@@ -1,6 +1,6 @@
 package io.querator.chaos.history;
 
-/// The time for which one process of a seed node was seen to run with small Raft log files. Nodes
+/// The time for which one process of a seed node was seen to serve with small Raft log files. Nodes
 /// that run the older version of an upgrade have no such entry.
 ///
 /// @param compactions how often it compacted its Raft log in that time

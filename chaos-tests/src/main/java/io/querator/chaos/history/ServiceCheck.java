@@ -2,8 +2,8 @@ package io.querator.chaos.history;
 
 import java.util.List;
 
-/// A round of calls that must succeed although an operator has made a mistake. Each call was
-/// repeated until it succeeded or its time was up.
+/// A round of calls that must succeed although an operator has made a mistake, or after a repair.
+/// Each call was repeated until it succeeded or its time was up.
 ///
 /// @param failures describes each call that never succeeded
 public record ServiceCheck(Span span, Subject subject, List<String> failures)
@@ -14,6 +14,8 @@ public record ServiceCheck(Span span, Subject subject, List<String> failures)
     /// Produces after the password has changed and all sessions have ended.
     NEW_PASSWORD,
     /// Leases of an item that is due according to a clock that has jumped forward.
-    DUE_ITEM
+    DUE_ITEM,
+    /// A failover of the leader after the repair of a lasting fault.
+    FAILOVER
   }
 }

@@ -211,7 +211,7 @@ public record Figures(
             + sagas.line()
             + changes.line()
             + coverage.lines("cancels, redrives and sagas")
-            + operationsCoverage.lines("mistakes and their diagnosis"),
+            + operationsCoverage.lines("mistakes, lasting faults and their diagnosis"),
         gaps.stream().map(one -> "\n  " + one.text()).collect(Collectors.joining()));
   }
 }

@@ -97,7 +97,7 @@ final class DiagnosisRulesTest {
   @ParameterizedTest
   @CsvSource({"0, 0, 0", "1, 0, 1", "0, 1, 1"})
   void requiresSilenceAfterARepair(int status, int metric, int violations) {
-    history.add(new Diagnosis(seconds(40, 42), "n1", true, status, List.of(), metric));
+    history.add(diagnosis(true, status, List.of(), metric));
 
     assertThat(violations())
         .hasSize(violations)
@@ -125,7 +125,13 @@ final class DiagnosisRulesTest {
 
   private void diagnose(int status, String queue, String cause, int metric) {
     var problem = new Diagnosis.Problem("", cause, List.of(new Diagnosis.Partition(queue, 0)));
-    history.add(new Diagnosis(seconds(40, 42), "n1", false, status, List.of(problem), metric));
+    history.add(diagnosis(false, status, List.of(problem), metric));
+  }
+
+  private static Diagnosis diagnosis(
+      boolean healed, int status, List<Diagnosis.Problem> problems, int metric) {
+    return new Diagnosis(
+        seconds(40, 42), "n1", healed, status, problems, metric, List.of(), List.of(), List.of());
   }
 
   private List<String> violations() {

@@ -16,7 +16,8 @@ final class ServiceRulesTest {
   @CsvSource({
     "OTHER_PARTITIONS, A_FAULT_STAYS_WHERE_IT_IS",
     "NEW_PASSWORD, A_NEW_PASSWORD_IS_USED",
-    "DUE_ITEM, A_CLOCK_JUMP_IS_FOLLOWED"
+    "DUE_ITEM, A_CLOCK_JUMP_IS_FOLLOWED",
+    "FAILOVER, A_REPAIRED_CLUSTER_FAILS_OVER"
   })
   void findsACallThatNeverSucceeded(ServiceCheck.Subject subject, Rule rule) {
     Checker.Verdict verdict =

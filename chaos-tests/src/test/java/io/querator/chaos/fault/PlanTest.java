@@ -91,12 +91,12 @@ class PlanTest {
   }
 
   @Test
-  void nothingElseIsBrokenDuringAMistake() {
+  void nothingElseIsBrokenDuringAMistakeOrALastingFault() {
     for (long seed = 0; seed < 100; seed++) {
       List<Plan.Step> steps = Plan.of(seed, FaultKind.all(), TWENTY_MINUTES).steps();
 
       assertThat(steps)
-          .filteredOn(step -> step.kind().isMistake())
+          .filteredOn(step -> step.kind().isMistake() || step.kind().isLasting())
           .isNotEmpty()
           .allMatch(step -> meanwhile(step, steps).isEmpty());
     }

@@ -28,11 +28,11 @@ final class ChaosScenario {
   private static final int SECONDS = 60;
   private static final int FAULT_KINDS_MAX = 5;
 
-  /// The others need real databases, network namespaces or disks.
+  /// The others need real databases, network namespaces, disks or `doctor`.
   private static final List<FaultKind> FAULTS =
       FaultKind.all().stream()
           .filter(kind -> !kind.isMistake() && !kind.needsReplicas() && !kind.needsNamespaces())
-          .filter(kind -> kind != FaultKind.FILL_DISK)
+          .filter(kind -> kind != FaultKind.FILL_DISK && !kind.isLasting())
           .toList();
 
   private ChaosScenario() {}
