@@ -5,6 +5,7 @@ import io.querator.cluster.NodeId;
 import io.querator.cluster.link.PeerException;
 import io.querator.cluster.link.PeerLink;
 import io.querator.node.peer.message.Wire;
+import io.querator.service.stats.DuplicateNodes;
 import io.querator.service.stats.Finding;
 import io.querator.storage.Parallel;
 import io.querator.storage.alarm.Sleep;
@@ -12,6 +13,7 @@ import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
@@ -48,13 +50,20 @@ final class AddressCheck {
   private static final String KIND = "node_unreachable";
   private static final Logger log = LoggerFactory.getLogger(AddressCheck.class);
 
-  private record Answer(NodeId seed, String failure) {
+  /// @param failure a description of the seed node's failure, or empty if it has no objection
+  /// @param namesakeAt the address at which another process with this node's name has answered the
+  ///   seed node, or empty
+  private record Answer(NodeId seed, String failure, String namesakeAt) {
     boolean failed() {
       return !failure.isEmpty();
     }
+
+    boolean reachedNamesake() {
+      return !namesakeAt.isEmpty();
+    }
   }
 
-  private record Strikes(int count, String failure) {}
+  private record Strikes(int count, Answer last) {}
 
   private final NodeId node;
   private final List<NodeId> otherSeeds;
@@ -96,23 +105,36 @@ final class AddressCheck {
         .forEach(answer -> answers.put(answer.seed(), answer));
     otherSeeds.forEach(
         seed -> strikes.compute(seed, (_, before) -> next(seed, before, answers.get(seed))));
-    List<String> failures =
+    List<Answer> failures =
         strikes.values().stream()
             .filter(one -> one.count() >= STRIKES_MIN)
-            .map(Strikes::failure)
+            .map(Strikes::last)
             .toList();
-    if (failures.isEmpty()) {
-      return Optional.empty();
+    return failures.isEmpty() ? Optional.empty() : Optional.of(explain(failures));
+  }
+
+  private Finding explain(List<Answer> failures) {
+    boolean critical = failures.size() > Math.max(1, seedCount / 2);
+    Optional<Answer> misled = failures.stream().filter(Answer::reachedNamesake).findFirst();
+    if (misled.isPresent()) {
+      return finding(
+          DuplicateNodes.KIND,
+          critical,
+          "Two running nodes are named %s, and only the one at %s is called by node %s."
+              .formatted(node, misled.get().namesakeAt(), misled.get().seed()),
+          DuplicateNodes.REMEDY);
     }
-    String cause =
-        "Node %s cannot be reached by %s.".formatted(node, String.join(" and ", failures));
-    String remedy =
+    String seeds = failures.stream().map(Answer::failure).collect(Collectors.joining(" and "));
+    return finding(
+        KIND,
+        critical,
+        "Node %s cannot be reached by %s.".formatted(node, seeds),
         "Check the firewalls and the network between these nodes, and the address of node %s."
-            .formatted(node);
-    return Optional.of(
-        failures.size() > Math.max(1, seedCount / 2)
-            ? Finding.critical(KIND, cause, remedy)
-            : Finding.warning(KIND, cause, remedy));
+            .formatted(node));
+  }
+
+  private static Finding finding(String kind, boolean critical, String cause, String remedy) {
+    return critical ? Finding.critical(kind, cause, remedy) : Finding.warning(kind, cause, remedy);
   }
 
   private boolean isQuiet(NodeId seed) {
@@ -126,10 +148,10 @@ final class AddressCheck {
     if (!isQuiet(seed)) {
       return null;
     }
-    if (answer != null && answer.failed()) {
-      return new Strikes(Math.min(count + 1, 2 * STRIKES_MIN), answer.failure());
+    if (answer != null && (answer.failed() || answer.reachedNamesake())) {
+      return new Strikes(Math.min(count + 1, 2 * STRIKES_MIN), answer);
     }
-    return before == null || count <= 1 ? null : new Strikes(count - 1, before.failure());
+    return before == null || count <= 1 ? null : new Strikes(count - 1, before.last());
   }
 
   /// Asks until a seed node has reached this node and none has failed to, or [#close] is called. A
@@ -179,27 +201,29 @@ final class AddressCheck {
   }
 
   private List<Answer> ask(List<NodeId> seeds, Wire.CallBack request) {
-    return Parallel.map(
-            seeds,
-            seed -> ask(seed, request.toByteArray()).map(failure -> new Answer(seed, failure)))
-        .stream()
+    return Parallel.map(seeds, seed -> ask(seed, request)).stream()
         .flatMap(Optional::stream)
         .toList();
   }
 
-  /// Returns a description of the seed node's failure, an empty text if it has no objection, or
-  /// nothing if it did not answer.
-  private Optional<String> ask(NodeId seed, byte[] request) {
+  /// Returns nothing if the seed node did not answer.
+  private Optional<Answer> ask(NodeId seed, Wire.CallBack request) {
+    Long calledBefore = calledAt.get(seed);
     try {
       Wire.CallBackResult result =
-          Wire.CallBackResult.parseFrom(link.call(seed, SUBJECT, request, TIMEOUT));
-      return Optional.of(
-          result.getError().isEmpty()
-              ? ""
-              : "node %s at %s (%s)".formatted(seed, result.getAddress(), result.getError()));
+          Wire.CallBackResult.parseFrom(link.call(seed, SUBJECT, request.toByteArray(), TIMEOUT));
+      if (!result.getError().isEmpty()) {
+        String failure =
+            "node %s at %s (%s)".formatted(seed, result.getAddress(), result.getError());
+        return Optional.of(new Answer(seed, failure, ""));
+      }
+      // If the seed node's call was answered but has not arrived here, a namesake has answered it.
+      boolean elsewhere =
+          request.getSeed().isEmpty() && Objects.equals(calledBefore, calledAt.get(seed));
+      return Optional.of(new Answer(seed, "", elsewhere ? result.getAddress() : ""));
     } catch (PeerException e) {
       boolean isOlder = e.kind() == PeerException.Kind.NOT_UNDERSTOOD;
-      return isOlder ? Optional.of("") : Optional.empty();
+      return isOlder ? Optional.of(new Answer(seed, "", "")) : Optional.empty();
     } catch (InvalidProtocolBufferException e) {
       throw new IllegalStateException("a malformed answer from " + seed, e);
     }

@@ -22,16 +22,25 @@ final class AddressRecheckTest {
 
   private final List<NodeId> asked = new CopyOnWriteArrayList<>();
   private volatile Set<NodeId> down = Set.of();
+  private volatile String error = "timeout";
+  private volatile boolean callsArrive;
   private final AtomicLong nowNanos = new AtomicLong();
   private AddressCheck check =
-      new AddressCheck(C, Set.of(A, B, C), (seed, _, _, _) -> failToCallBack(seed), nowNanos::get);
+      new AddressCheck(C, Set.of(A, B, C), (seed, _, _, _) -> callBack(seed), nowNanos::get);
 
-  private byte[] failToCallBack(NodeId seed) {
+  private byte[] callBack(NodeId seed) {
     asked.add(seed);
     if (down.contains(seed)) {
       throw new PeerException(PeerException.Kind.REFUSED, "down", null);
     }
-    return Wire.CallBackResult.newBuilder().setError("timeout").build().toByteArray();
+    if (callsArrive) {
+      check.calledBy(seed);
+    }
+    return Wire.CallBackResult.newBuilder()
+        .setAddress("c:2330")
+        .setError(error)
+        .build()
+        .toByteArray();
   }
 
   /// Returns the result after ten seconds in which only `callers` have called.
@@ -61,7 +70,7 @@ final class AddressRecheckTest {
 
   @Test
   void onlyWarnsOfTheOnlySeed() {
-    check = new AddressCheck(C, Set.of(A), (seed, _, _, _) -> failToCallBack(seed), nowNanos::get);
+    check = new AddressCheck(C, Set.of(A), (seed, _, _, _) -> callBack(seed), nowNanos::get);
 
     assertThat(afterCallsOf().orElseThrow().critical()).isFalse();
   }
@@ -70,6 +79,26 @@ final class AddressRecheckTest {
   void failsWhileMostSeedsCannotCall() {
     assertThat(afterCallsOf().orElseThrow().critical()).isTrue();
     assertThat(afterCallsOf(A, B)).isEmpty();
+  }
+
+  @Test
+  void failsWhileANamesakeAnswersTheCalls() {
+    error = "";
+
+    Finding finding = afterCallsOf().orElseThrow();
+
+    assertThat(finding.kind()).isEqualTo("duplicate_node");
+    assertThat(finding.critical()).isTrue();
+    assertThat(finding.cause()).contains("named c", "the one at c:2330");
+  }
+
+  @Test
+  void passesIfTheSeedsCallOnlyWhenAsked() {
+    error = "";
+    callsArrive = true;
+
+    assertThat(afterCallsOf()).isEmpty();
+    assertThat(asked).contains(A, B);
   }
 
   @Test

@@ -16,7 +16,11 @@ import java.util.stream.Stream;
 ///
 /// One thread at a time calls [#see], and any thread may read the findings. Times are those of a
 /// monotonic clock.
-final class DuplicateNodes {
+public final class DuplicateNodes {
+  public static final String KIND = "duplicate_node";
+  public static final String REMEDY =
+      "Stop the node that was replaced. If you need both, restart one with another name.";
+
   /// How long a finding is shown after the last return. One process can prevail for many seconds.
   static final Duration SHOWN = Duration.ofSeconds(30);
 
@@ -69,9 +73,9 @@ final class DuplicateNodes {
             .map(one -> "%s (process %s)".formatted(one.api(), one.incarnation()))
             .collect(Collectors.joining(" and "));
     return Finding.critical(
-        "duplicate_node",
+        KIND,
         "Two running nodes are named %s, and keep replacing each other: %s."
             .formatted(both.listed().id(), processes),
-        "Stop the node that was replaced. If you need both, restart one with another name.");
+        REMEDY);
   }
 }
