@@ -79,6 +79,7 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import java.util.function.Predicate;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -334,6 +335,11 @@ public final class NodeService implements AutoCloseable {
   /// See [ClusterFindings#all].
   public List<ClusterFindings.Reported> clusterFindings() {
     return clusterFindings.all();
+  }
+
+  /// See [ClusterFindings#nodeFailsCheckIf].
+  public void nodeFailsCheckIf(Predicate<NodeId> condition) {
+    clusterFindings.nodeFailsCheckIf(condition);
   }
 
   /// See [ClusterFindings#seeds].

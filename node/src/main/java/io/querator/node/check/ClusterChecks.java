@@ -143,6 +143,11 @@ public final class ClusterChecks implements AutoCloseable {
     return Stream.concat(failures().stream(), reported.findings().stream()).toList();
   }
 
+  /// Whether another node currently reports a failed check.
+  boolean reportsFailure(NodeId other) {
+    return reported.includes(other);
+  }
+
   /// Records that a message has arrived, which shows that its sender can call this node.
   public void calledBy(NodeId other) {
     address.calledBy(other);

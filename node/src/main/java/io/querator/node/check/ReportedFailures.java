@@ -41,6 +41,12 @@ final class ReportedFailures {
     return reports.values().stream().flatMap(report -> report.findings().stream()).toList();
   }
 
+  boolean includes(NodeId node) {
+    expire();
+    Report report = reports.get(node);
+    return report != null && !report.findings().isEmpty();
+  }
+
   private void expire() {
     reports.values().removeIf(report -> report.until().isBefore(clock.instant()));
   }

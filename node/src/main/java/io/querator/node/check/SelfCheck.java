@@ -80,6 +80,8 @@ public final class SelfCheck implements AutoCloseable {
   public void start() {
     checks.canTakeOverIf(
         () -> result.failures().isEmpty() && !member.view().draining().contains(node));
+    service.nodeFailsCheckIf(
+        one -> one.equals(node) ? result.withdrawn() : checks.reportsFailure(one));
     ControlPlane.start("self-check", () -> repeat(this::check));
     ControlPlane.start(
         "address-check", () -> repeat(() -> addressFinding = checks.recheckAddress()));

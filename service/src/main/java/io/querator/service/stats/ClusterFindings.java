@@ -16,6 +16,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
@@ -42,6 +43,7 @@ public final class ClusterFindings {
   private Map<PartitionSlot, Long> failingSince = Map.of();
 
   private volatile List<Finding> partitions = List.of();
+  private volatile Predicate<NodeId> failsCheck = _ -> false;
 
   /// A finding with the node that has made it.
   public record Reported(NodeId node, Finding finding) {
@@ -92,6 +94,14 @@ public final class ClusterFindings {
         .byNode()
         .forEach((node, findings) -> findings.forEach(one -> all.add(new Reported(node, one))));
     return merged(all);
+  }
+
+  /// Sets how to tell that a node is running, but stays out of the cluster because it fails a
+  /// check. Any thread may call this.
+  ///
+  /// @param condition answers from memory
+  public void nodeFailsCheckIf(Predicate<NodeId> condition) {
+    failsCheck = condition;
   }
 
   /// Returns the current state of the seed nodes.
@@ -159,7 +169,7 @@ public final class ClusterFindings {
     }
     failingSince = stillFailing;
     partitions = found;
-    missingSeeds.see(seeds(), now);
+    missingSeeds.see(seeds(), failsCheck, now);
     peers.refresh();
   }
 

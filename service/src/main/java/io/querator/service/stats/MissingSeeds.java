@@ -2,8 +2,10 @@ package io.querator.service.stats;
 
 import io.querator.cluster.NodeId;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.function.Predicate;
 import java.util.stream.Collectors;
 
 /// Reports the seed nodes that have been missing for longer than a restart takes. One thread calls
@@ -14,8 +16,9 @@ final class MissingSeeds {
   private Map<NodeId, Long> missingSince = Map.of();
   private volatile List<Finding> findings = List.of();
 
+  /// @param failsCheck whether a node is known to be running, but to fail one of its checks
   /// @param nowNanos the time of a monotonic clock
-  void see(SeedStatus status, long nowNanos) {
+  void see(SeedStatus status, Predicate<NodeId> failsCheck, long nowNanos) {
     Map<NodeId, Long> before = missingSince;
     missingSince =
         status.missing().stream()
@@ -23,20 +26,39 @@ final class MissingSeeds {
     Duration age =
         Duration.ofNanos(
             missingSince.values().stream().mapToLong(since -> nowNanos - since).max().orElse(0));
-    findings = age.compareTo(GRACE) < 0 ? List.of() : List.of(finding(status).lasting(age));
+    findings =
+        age.compareTo(GRACE) < 0 ? List.of() : List.of(finding(status, failsCheck).lasting(age));
   }
 
   List<Finding> findings() {
     return findings;
   }
 
-  private static Finding finding(SeedStatus status) {
-    String names = status.missing().stream().map(NodeId::value).collect(Collectors.joining(", "));
-    String subject = status.missing().size() == 1 ? "Seed node %s is" : "Seed nodes %s are";
-    return Finding.warning(
-        "seed_missing",
-        subject.formatted(names) + " missing. " + consequence(status.failuresTolerated()),
-        "Start each missing node. If it is running, read its log, and check its network.");
+  private static Finding finding(SeedStatus status, Predicate<NodeId> failsCheck) {
+    List<NodeId> failing = status.missing().stream().filter(failsCheck).toList();
+    List<NodeId> absent = status.missing().stream().filter(one -> !failing.contains(one)).toList();
+    List<String> cause = new ArrayList<>();
+    List<String> remedy = new ArrayList<>();
+    if (!absent.isEmpty()) {
+      cause.add(subject(absent) + " missing.");
+      remedy.add("Start each missing node. If it is running, read its log, and check its network.");
+    }
+    if (!failing.isEmpty()) {
+      cause.add(subject(failing) + " running, but out of the cluster because of a failed check.");
+      remedy.add("Fix the cause that the failed check reports. The node then returns by itself.");
+    }
+    int tolerated = status.failuresTolerated();
+    // Whether such a node still votes depends on the check that it fails.
+    cause.add(
+        tolerated == 0 && !failing.isEmpty()
+            ? "The cluster may not survive a further failure of a seed node."
+            : consequence(tolerated));
+    return Finding.warning("seed_missing", String.join(" ", cause), String.join(" ", remedy));
+  }
+
+  private static String subject(List<NodeId> seeds) {
+    String names = seeds.stream().map(NodeId::value).collect(Collectors.joining(", "));
+    return (seeds.size() == 1 ? "Seed node %s is" : "Seed nodes %s are").formatted(names);
   }
 
   private static String consequence(int tolerated) {

@@ -14,6 +14,7 @@ final class MissingSeedsTest {
   private static final long GRACE = MissingSeeds.GRACE.toNanos();
 
   private final MissingSeeds missing = new MissingSeeds();
+  private Set<NodeId> failing = Set.of();
 
   private static Set<NodeId> nodes(String names) {
     return Stream.of(names.split(" ")).map(NodeId::new).collect(Collectors.toSet());
@@ -21,6 +22,10 @@ final class MissingSeedsTest {
 
   private static SeedStatus ledByA(String seeds, String members) {
     return SeedStatus.of(nodes(seeds), nodes(members), new NodeId("a"), _ -> true);
+  }
+
+  private void see(SeedStatus status, long nowNanos) {
+    missing.see(status, failing::contains, nowNanos);
   }
 
   @ParameterizedTest
@@ -40,25 +45,38 @@ final class MissingSeedsTest {
 
   @Test
   void namesASeedOnlyWhileItHasBeenMissingForLongerThanARestart() {
-    missing.see(ledByA("a b c d e", "a b c d"), 0);
-    missing.see(ledByA("a b c d e", "a b c d"), GRACE - 1);
+    see(ledByA("a b c d e", "a b c d"), 0);
+    see(ledByA("a b c d e", "a b c d"), GRACE - 1);
     assertThat(missing.findings()).isEmpty();
 
-    missing.see(ledByA("a b c d e", "a b c d"), GRACE);
+    see(ledByA("a b c d e", "a b c d"), GRACE);
     assertThat(missing.findings())
         .extracting(Finding::cause)
         .containsExactly(
             "Seed node e is missing. The cluster survives 1 further failure of a seed node.");
 
-    missing.see(ledByA("a b c d e", "a b c d e"), GRACE + 1);
+    see(ledByA("a b c d e", "a b c d e"), GRACE + 1);
     assertThat(missing.findings()).isEmpty();
   }
 
   @Test
+  void tellsASeedThatFailsACheckFromOneThatIsDown() {
+    failing = nodes("e");
+
+    see(ledByA("a b c d e", "a b c"), 0);
+    see(ledByA("a b c d e", "a b c"), GRACE);
+
+    assertThat(missing.findings())
+        .extracting(Finding::cause)
+        .containsExactly(
+            "Seed node d is missing. Seed node e is running, but out of the cluster because of a failed check. The cluster may not survive a further failure of a seed node.");
+  }
+
+  @Test
   void isQuietDuringARollingRestart() {
-    missing.see(ledByA("a b c", "a b"), 0);
-    missing.see(ledByA("a b c", "a c"), GRACE - 1);
-    missing.see(ledByA("a b c", "a c"), GRACE + 1);
+    see(ledByA("a b c", "a b"), 0);
+    see(ledByA("a b c", "a c"), GRACE - 1);
+    see(ledByA("a b c", "a c"), GRACE + 1);
 
     assertThat(missing.findings()).isEmpty();
   }
@@ -67,8 +85,8 @@ final class MissingSeedsTest {
   void doesNotTrustTheTableWithoutALeader() {
     SeedStatus alone = SeedStatus.of(nodes("a b c"), nodes("a b c"), null, nodes("a")::contains);
 
-    missing.see(alone, 0);
-    missing.see(alone, GRACE);
+    see(alone, 0);
+    see(alone, GRACE);
 
     assertThat(missing.findings())
         .extracting(Finding::cause)

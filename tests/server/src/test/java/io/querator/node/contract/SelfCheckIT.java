@@ -222,6 +222,15 @@ final class SelfCheckIT {
           .untilAsserted(
               () -> assertThat(cluster.doctor(asked)).startsWith("1:").contains(kind, cause));
     }
+    for (String other : cluster.others(name)) {
+      await()
+          .atMost(LoadedCluster.PATIENCE)
+          .untilAsserted(() ->
+              assertThat(cluster.doctor(other))
+                  .contains("Seed node " + name + " is running, but out of the cluster")
+                  .containsOnlyOnce("\"" + kind + "\"")
+                  .doesNotContain("Start each missing node"));
+    }
     assertThat(cluster.nodes().node(name).output()).contains(cause, "giving up all partitions");
     assertThat(cluster.nodes().leader()).isNotEqualTo(name);
   }
