@@ -97,6 +97,8 @@ final class LoadedCluster implements AutoCloseable {
           .atMost(PATIENCE)
           .untilAsserted(() -> assertThat(nodes.page(name).path("findings")).isEmpty());
     }
+    // These findings would have passed by now, but must not appear in one cluster at all.
+    assertThat(nodes.output()).doesNotContain("a node of another cluster", "duplicate_node");
   }
 
   /// See [Traffic#hang].
