@@ -30,7 +30,8 @@ final class DuplicateNodeIT {
       for (int start = 0; start < 4; start++) {
         cluster.start("old", "d", withOwnAddress());
         cluster.awaitStarted("old");
-        assertThat(cluster.doctor("a")).doesNotContain("duplicate_node");
+        assertThat(cluster.page("a").path("findings").findValuesAsText("kind"))
+            .doesNotContain("duplicate_node");
         cluster.stop("old");
       }
 

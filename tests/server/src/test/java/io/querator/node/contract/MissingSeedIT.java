@@ -25,7 +25,9 @@ final class MissingSeedIT {
       List.of("a", "b", "c").forEach(name -> cluster.start(name, database));
       cluster.awaitStarted("a", "b", "c");
       awaitMetric(cluster, "cluster_seed_failures_tolerated 1.0");
-      assertThat(cluster.doctor("a")).startsWith("0:").doesNotContain("seed_missing");
+      assertThat(cluster.run("a", "doctor", "-o", "json"))
+          .startsWith("0:")
+          .doesNotContain("seed_missing");
       assertThat(cluster.run("a", "cluster", "status", "-o", "table"))
           .contains("The cluster survives 1 further failure of a seed node.");
 

@@ -56,7 +56,7 @@ final class OtherClusterIT {
           .atMost(PATIENCE)
           .pollInterval(Duration.ofMillis(500))
           .until(() -> produce(successor, queue) && causes(successor).isEmpty());
-      assertThat(second.doctor("n")).startsWith("0:");
+      assertThat(second.run("n", "doctor")).startsWith("0:");
       assertThat(TestQueue.payloads(new TestQueue(successor, queue.name()).lease(1_000)))
           .containsAll(acknowledged);
     }
