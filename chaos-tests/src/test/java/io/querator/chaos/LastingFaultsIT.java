@@ -1,0 +1,78 @@
+package io.querator.chaos;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
+
+import io.querator.chaos.check.Rule;
+import io.querator.chaos.cluster.Jars;
+import io.querator.chaos.cluster.Storage;
+import io.querator.chaos.fault.FaultKind;
+import io.querator.chaos.outbox.OrderRoute;
+import io.querator.chaos.report.Report;
+import io.querator.fault.SmallDisk;
+import io.querator.storage.embedded.TestPrograms;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.MethodSource;
+
+/// Three nodes work on PostgreSQL during one lasting fault. `-Dseed=N` chooses other victims and
+/// other seed lists.
+@Tag("long")
+final class LastingFaultsIT {
+  private static final Path JAR = Path.of("../node/target/querator.jar");
+
+  /// A plan of this length has exactly one fault.
+  private static final Duration ONE_FAULT = Duration.ofSeconds(11);
+
+  private static final int LOAD_PERCENT = 5;
+
+  static Stream<FaultKind> faults() {
+    return FaultKind.all().stream().filter(FaultKind::isLasting);
+  }
+
+  @ParameterizedTest
+  @MethodSource("faults")
+  void reportsTheFaultAndFailsOverAfterItsRepair(FaultKind fault) throws Exception {
+    assumeTrue(fault != FaultKind.FILL_RAFT_DISK || SmallDisk.canMount(), "needs Linux and root");
+    TestPrograms.provide();
+    Options options =
+        new Options(
+            Storage.Own.POSTGRES,
+            null,
+            3,
+            ONE_FAULT,
+            Long.getLong("seed", 1),
+            List.of(fault),
+            Path.of("target", "lasting", fault.text()),
+            new Jars(JAR, JAR),
+            false,
+            LOAD_PERCENT,
+            0,
+            OrderRoute.DIRECT,
+            false,
+            0,
+            0,
+            0,
+            0);
+
+    Report report = ChaosRun.of(options, System.out::println);
+
+    assertThat(report.verdict().violations().stream().map(one -> one.rule() + ": " + one.text()))
+        .as("see %s", report.page())
+        .isEmpty();
+    assertThat(report.figures().operationsCoverage().unchecked())
+        .doesNotContain(Rule.A_REPAIRED_CLUSTER_FAILS_OVER, ruleAboutDoctor(fault));
+  }
+
+  private static Rule ruleAboutDoctor(FaultKind fault) {
+    return switch (fault) {
+      case LOSE_FOLDERS -> Rule.A_BROKEN_FAILOVER_IS_REPORTED;
+      case CHANGE_SEEDS, ROLL_SEEDS -> Rule.A_HEALED_CLUSTER_IS_QUIET;
+      default -> Rule.A_BROKEN_NODE_IS_NAMED;
+    };
+  }
+}
