@@ -19,6 +19,7 @@ import org.junit.jupiter.api.extension.ExtendWith;
 @Order(2)
 @ExtendWith(Nodes.Shared.class)
 final class ReleasedJavaWorkerIT {
+  private static final String STRICT = "-Ddriver.strict=true";
   private static final String[] SAGA = {
     "once:a",
     "reject:r",
@@ -31,12 +32,24 @@ final class ReleasedJavaWorkerIT {
   };
 
   @Test
+  void sharesWorkflowsWithBothModesOf060(Nodes nodes) throws Exception {
+    sharesWorkflowsWith(nodes, "0.6.0", STRICT);
+  }
+
+  @Tag("long")
+  @Test
   void sharesWorkflowsBetween050AndTheStrictnessOf06(Nodes nodes) throws Exception {
+    sharesWorkflowsWith(nodes, "0.5.0");
+  }
+
+  /// @param options for the second released worker. The first has an earlier mode
+  private static void sharesWorkflowsWith(Nodes nodes, String version, String... options)
+      throws Exception {
     TestQueue queue = nodes.queue(Duration.ofHours(1), 1).keeping(3);
     Submitted upgraded = queue.submit(Job.scripted("upgraded", SAGA));
     Submitted caught = queue.submit(Job.scripted("caught", "fallback:card:bank", "wait:go"));
     List<String> steps = new ArrayList<>();
-    try (Driver old = releasedWorker(queue, "0.5.0")) {
+    try (Driver old = releasedWorker(queue, version)) {
       awaitGo(upgraded);
       awaitGo(caught);
       old.stop();
@@ -46,13 +59,13 @@ final class ReleasedJavaWorkerIT {
     Submitted downgraded = queue.submit(Job.scripted("downgraded", SAGA));
     Submitted limited = queue.submit(Job.scripted("limited", "attempts:card:5", "wait:go"));
     List<String> strict = new ArrayList<>(Sdk.JAVA.driver());
-    strict.add(strict.indexOf("-cp"), "-Ddriver.strict=true");
+    strict.add(strict.indexOf("-cp"), STRICT);
     try (Driver current = queue.with(Sdk.JAVA).worker(strict)) {
       finish(upgraded);
       finish(caught);
       awaitGo(downgraded);
       awaitGo(limited);
-      try (Driver old = releasedWorker(queue, "0.5.0")) {
+      try (Driver old = releasedWorker(queue, version, options)) {
         IntStream.range(0, 4)
             .mapToObj(n -> queue.submit(Job.scripted("shared" + n, SAGA)))
             .toList()
@@ -123,7 +136,8 @@ final class ReleasedJavaWorkerIT {
   }
 
   /// Starts the driver with the client of a release in place of today's.
-  private static Driver releasedWorker(TestQueue queue, String version) throws Exception {
+  private static Driver releasedWorker(TestQueue queue, String version, String... options)
+      throws Exception {
     Path client =
         ReleasedJar.of(Path.of("../.."), version)
             .orElseThrow()
@@ -131,6 +145,7 @@ final class ReleasedJavaWorkerIT {
     assertThat(client).exists();
     List<String> command = new ArrayList<>(Sdk.JAVA.driver());
     command.set(command.indexOf("-cp") + 1, client + File.pathSeparator + Sdk.classPath());
+    command.addAll(command.indexOf("-cp"), List.of(options));
     return queue.with(Sdk.JAVA).worker(command);
   }
 }

@@ -18,6 +18,7 @@ import io.querator.node.recorded.ConnectorQueues;
 import io.querator.node.recorded.FeatureQueues;
 import io.querator.node.recorded.JobQueues;
 import io.querator.node.recorded.Release;
+import io.querator.node.recorded.RepairQueues;
 import io.querator.node.recorded.WorkflowQueues;
 import io.querator.storage.Epoch;
 import io.querator.storage.OpenResult.Opened;
@@ -29,6 +30,7 @@ import io.querator.storage.TestPostgres;
 import io.querator.storage.database.Database;
 import io.querator.storage.database.DatabaseSettings;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -44,8 +46,13 @@ final class ReleasedVersionIT {
   private static final int PARTITIONS = 3;
   private static final int MANY = 100;
 
+  /// With this variable, this build compacts its Raft log about every ten seconds. Released nodes
+  /// ignore it.
+  private static final Map<String, String> SMALL_RAFT_FILES =
+      Map.of("JAVA_TOOL_OPTIONS", "-Dquerator.raft-file-bytes=1024");
+
   private static TestCluster cluster(Path jar, String... flags) throws IOException {
-    return new TestCluster(jar, (_, url) -> url, _ -> List.of(flags));
+    return new TestCluster(jar, Map.of(), flags);
   }
 
   private static void replaceAll(TestCluster cluster, Path jar)
@@ -174,6 +181,7 @@ final class ReleasedVersionIT {
   }
 
   @Test
+  @Tag("long")
   void version050IsUpgradedNodeByNodeUnderLoad() throws IOException, InterruptedException {
     try (TestCluster cluster =
         cluster(Release.V0_5_0.jar(), TestCluster.LONG_LEASE, TestReceiver.ALLOW)) {
@@ -214,6 +222,69 @@ final class ReleasedVersionIT {
     }
   }
 
+  @Test
+  void version060IsUpgradedNodeByNodeUnderLoad() throws IOException, InterruptedException {
+    continuesEveryFeatureNodeByNode(Release.V0_6_0.jar(), NodeProcess.JAR, "(?!0\\.6\\.0)");
+  }
+
+  @Test
+  @Tag("long")
+  void goesBackToVersion060NodeByNodeUnderLoad() throws IOException, InterruptedException {
+    continuesEveryFeatureNodeByNode(NodeProcess.JAR, Release.V0_6_0.jar(), "0\\.6\\.0");
+  }
+
+  /// Each node keeps its data folder, and the cluster must keep its ownership table, while the
+  /// nodes of this build compact their Raft logs.
+  ///
+  /// @param version a pattern for the start of the version that `to` reports
+  private static void continuesEveryFeatureNodeByNode(Path from, Path to, String version)
+      throws IOException, InterruptedException {
+    try (TestCluster cluster =
+        new TestCluster(from, SMALL_RAFT_FILES, TestCluster.LONG_LEASE, TestReceiver.ALLOW)) {
+      TestQueue queue = cluster.queue(PARTITIONS);
+      FeatureQueues features = new FeatureQueues(cluster.api("a"));
+      ChainQueues chains = new ChainQueues(cluster.api("a"));
+      ConnectorQueues connectors = new ConnectorQueues(cluster.api("a"));
+      JobQueues jobs = new JobQueues(cluster.api("a"));
+      WorkflowQueues workflows = new WorkflowQueues(cluster.api("a"));
+      RepairQueues repairs = new RepairQueues(cluster.api("a"));
+      features.fill();
+      chains.fill();
+      connectors.fill();
+      jobs.fill();
+      workflows.fill(Release.V0_6_0, cluster.node("a").uri());
+      repairs.fill(Release.V0_6_0, cluster.node("a").uri());
+      long generation = cluster.page("a").required("generation").asLong();
+
+      replaceUnderLoad(
+          cluster,
+          to,
+          queue,
+          name -> {
+            assertThat(cluster.api(name).get("/metrics").text())
+                .containsPattern("queue_build_info.version=\"" + version);
+            for (String asked : cluster.names()) {
+              // A lookup gets 454 while a partition changes its owner.
+              await()
+                  .atMost(Duration.ofMinutes(1))
+                  .untilAsserted(() -> {
+                    new JobQueues(cluster.api(asked)).checkStatuses();
+                    new WorkflowQueues(cluster.api(asked)).checkStatuses();
+                    new RepairQueues(cluster.api(asked)).checkStatuses();
+                  });
+            }
+          });
+
+      assertThat(cluster.page("a").required("generation").asLong()).isEqualTo(generation);
+      features.finish();
+      chains.finish();
+      connectors.finish();
+      jobs.finish();
+      workflows.finish(cluster.node("a").uri());
+      repairs.finish(cluster.node("a").uri());
+    }
+  }
+
   /// An older node would ignore this field in a plain Protobuf request.
   private static void assertRefusesUniqueKey(NodeProcess old, TestQueue queue) {
     var keyed = queue.produceRequest().addItems(QueueProduceItem.newBuilder().setUniqueKey("k"));
@@ -223,21 +294,27 @@ final class ReleasedVersionIT {
     }
   }
 
-  /// Replaces the nodes `a`, `b` and `c` in this order, and checks that no item is lost.
-  ///
-  /// @param upgraded is called with the name of each node once it runs this build
   private static void upgradeUnderLoad(
       TestCluster cluster, TestQueue queue, Consumer<String> upgraded)
       throws IOException, InterruptedException {
+    replaceUnderLoad(cluster, NodeProcess.JAR, queue, upgraded);
+  }
+
+  /// Replaces the nodes `a`, `b` and `c` in this order, and checks that no item is lost.
+  ///
+  /// @param replaced is called with the name of each node once it runs `jar`
+  private static void replaceUnderLoad(
+      TestCluster cluster, Path jar, TestQueue queue, Consumer<String> replaced)
+      throws IOException, InterruptedException {
     Traffic traffic =
         new Traffic(cluster.api(), queue, PARTITIONS, Duration.ofSeconds(10)).start(2);
-    cluster.install(NodeProcess.JAR);
+    cluster.install(jar);
     try {
       for (String name : cluster.names()) {
         traffic.awaitMore(MANY);
         assertThat(cluster.stop(name, "TERM")).isZero();
         cluster.start(name);
-        upgraded.accept(name);
+        replaced.accept(name);
       }
       traffic.awaitMore(MANY);
     } finally {
@@ -470,6 +547,41 @@ final class ReleasedVersionIT {
       WorkflowQueues workflows = new WorkflowQueues(api);
       workflows.checkStatuses();
       workflows.finish(node.uri());
+    }
+  }
+
+  /// Node `a` gets the table from a leader of this build. Then all seed nodes stop together, so the
+  /// table can come only from their folders.
+  @Test
+  @Tag("long")
+  void goesBackToVersion060AfterACompactionOfTheRaftLog() throws IOException, InterruptedException {
+    Path released = Release.V0_6_0.jar();
+    try (TestCluster cluster =
+        new TestCluster(NodeProcess.JAR, SMALL_RAFT_FILES, TestCluster.LONG_LEASE)) {
+      TestQueue queue = cluster.queue(PARTITIONS);
+      queue.produce("item");
+      long generation = cluster.page("a").required("generation").asLong();
+      for (String name : cluster.names()) {
+        Path first = cluster.folder(name).resolve("raft/ownership-1.log");
+        await().atMost(Duration.ofMinutes(2)).until(() -> Files.notExists(first));
+      }
+
+      assertThat(cluster.stop("a", "TERM")).isZero();
+      cluster.wipe("a");
+      cluster.install(released);
+      cluster.start("a");
+      assertThat(cluster.folder("a").resolve("raft")).isDirectoryContaining("glob:**.snapshot");
+
+      for (Path jar : List.of(released, NodeProcess.JAR)) {
+        replaceAll(cluster, jar);
+        cluster.awaitServing(queue, PARTITIONS);
+
+        assertThat(queue.total()).isOne();
+        for (String name : cluster.names()) {
+          assertThat(cluster.page(name).required("generation").asLong()).isEqualTo(generation);
+        }
+      }
+      assertThat(cluster.output()).doesNotContain("Raft log is corrupt", "cannot decode");
     }
   }
 

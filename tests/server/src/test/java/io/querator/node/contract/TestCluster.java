@@ -106,7 +106,11 @@ final class TestCluster implements AutoCloseable {
 
   /// @param variables are added to the environment of every node
   TestCluster(Map<String, String> variables) throws IOException {
-    this(NodeProcess.JAR, (_, url) -> url, _ -> List.of(), variables, SEEDS);
+    this(NodeProcess.JAR, variables);
+  }
+
+  TestCluster(Path jar, Map<String, String> variables, String... flags) throws IOException {
+    this(jar, (_, url) -> url, _ -> List.of(flags), variables, SEEDS);
   }
 
   /// Starts node `a` without a seed list, until [#useSeeds] is called.
