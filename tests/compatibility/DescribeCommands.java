@@ -1,5 +1,4 @@
 import java.lang.reflect.Method;
-import java.util.List;
 import picocli.CommandLine;
 import picocli.CommandLine.Model.OptionSpec;
 import picocli.CommandLine.Model.PositionalParamSpec;
@@ -9,23 +8,11 @@ import picocli.CommandLine.Model.PositionalParamSpec;
 final class DescribeCommands {
   public static void main(String[] arguments) throws ReflectiveOperationException {
     Object tools = method(Class.forName("io.querator.node.Main"), "tools").invoke(null);
-    describe("querator", (CommandLine) parser(tools));
+    describe("querator", (CommandLine) tools.getClass().getMethod("completeParser").invoke(tools));
   }
 
-  private static Object parser(Object tools) throws ReflectiveOperationException {
-    try {
-      return tools.getClass().getMethod("completeParser").invoke(tools);
-    } catch (NoSuchMethodException _) {
-      // Release 0.5.0 does not have that method.
-      Object commands = method(tools.getClass(), "all").invoke(tools);
-      return method(tools.getClass(), "parser", List.class, List.class)
-          .invoke(tools, commands, List.of("--help"));
-    }
-  }
-
-  private static Method method(Class<?> owner, String name, Class<?>... parameters)
-      throws NoSuchMethodException {
-    Method method = owner.getDeclaredMethod(name, parameters);
+  private static Method method(Class<?> owner, String name) throws NoSuchMethodException {
+    Method method = owner.getDeclaredMethod(name);
     method.setAccessible(true);
     return method;
   }

@@ -17,10 +17,10 @@ BUF_RULES = {"client/src/main/proto": "FILE", "node/src/main/proto": "WIRE"}
 def java_api(release: Release) -> str:
     run(
         *(*JAVA, "-cp", release.dependencies("."), "japicmp.JApiCmp"),
-        *("--old", libraries(release.jar, "querator-client")),
-        *("--old-classpath", release.client_class_path(release.jar)),
-        *("--new", libraries(CURRENT_JAR, "querator-client")),
-        *("--new-classpath", release.client_class_path(CURRENT_JAR)),
+        *("--old", f"{libraries(release.jar, 'querator-client')};{release.starter(release.jar)}"),
+        *("--old-classpath", release.starter_class_path(release.jar)),
+        *("--new", f"{libraries(CURRENT_JAR, 'querator-client')};{release.starter(CURRENT_JAR)}"),
+        *("--new-classpath", release.starter_class_path(CURRENT_JAR)),
         # Each new Protobuf field adds methods to these interfaces, which only generated classes implement.
         *("--exclude", "io.querator.client.message.*OrBuilder"),
         "--only-incompatible",

@@ -19,10 +19,7 @@ STEPS = ["reserve", "coupon", "card", "bank", "part", "ship"]
 WAIT_SECONDS = 180
 
 tasks = Tasks("mixed-workers", keep=3600)
-# Each SDK runs these tasks with its latest strictness.
-sagas = Tasks(
-    "mixed-sagas", keep=3600, retry_delay=0.01, strict="0.6" if hasattr(querator, "StepFailure") else True
-)
+sagas = Tasks("mixed-sagas", keep=3600, retry_delay=0.01, strict="EARLIER_MODE" in os.environ or "0.6")
 
 
 def effect(order: str, step: str, error: Exception | None = None) -> str:
@@ -77,8 +74,8 @@ def saga(name: str, catches_error: bool) -> None:
 
 
 @contextmanager
-def worker(sources: str) -> Iterator[None]:
-    command, environment = [sys.executable, __file__], os.environ | {"PYTHONPATH": sources}
+def worker(sources: str, **variables: str) -> Iterator[None]:
+    command, environment = [sys.executable, __file__], os.environ | variables | {"PYTHONPATH": sources}
     with subprocess.Popen(command, env=environment, stdin=subprocess.PIPE, stdout=subprocess.PIPE) as process:
         assert process.stdout
         assert process.stdout.readline().decode().startswith(sources), f"the worker does not use {sources}"
@@ -135,13 +132,16 @@ def effects() -> list[list[str]]:
 
 def check(released: str) -> None:
     current = str(Path(querator.__file__).parents[1])
+    with worker(released, EARLIER_MODE="1"):
+        caught = begin_sagas("caught-saga", 1, catches_error=True)
     with worker(released):
         upgraded = begin("upgraded", 2)
-        waiting = begin_sagas("upgraded-saga", 1, catches_error=True)
+        waiting = begin_sagas("upgraded-saga", 1)
     with worker(current):
         finish(upgraded)
         rolled_back = begin("rolled-back", 2)
-        finish_sagas(waiting, "coupon")
+        finish_sagas(caught, "coupon")
+        finish_sagas(waiting)
         waiting = begin_sagas("rolled-back-saga", 1)
     with worker(released):
         finish(rolled_back)

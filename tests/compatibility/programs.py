@@ -18,6 +18,7 @@ from workspace import (
     CURRENT_JAR,
     HERE,
     JAVA,
+    JAVAC,
     ROOT,
     SPRING_EXAMPLES,
     TSC,
@@ -31,8 +32,6 @@ from workspace import (
 )
 
 EXCLUDED: dict[str, dict[str, str]] = tomllib.loads((HERE / "excluded-tests.toml").read_text("utf-8"))
-# The release's tests name these package-private classes of client.work, which have other names today.
-JAVA_RENAMED = {"Hand": "HeldItems", "Parcel": "PendingSend", "Relay": "OnDemandExecutor"}
 JAVA_WORKFLOWS = {"Report.java": "/reports/2026.pdf", "Video.java": "holiday: 1000 segments, 0.ts to 999.ts"}
 # A test that runs examples, pages or shared cases has different input in each version.
 READS_OTHER_FILES = re.compile(r'examples|programs|\.md|\.json"')
@@ -85,9 +84,6 @@ def typescript_hosts(release: Release) -> str:
 
 def typescript_tests(release: Release) -> str:
     package = release.typescript_package()
-    # These tests import a private module that has moved.
-    replays = package / "test/replays.test.js"
-    replays.write_text(replays.read_text().replace("steps/error-copies", "steps/earlier-modes/error-copies"))
     for name in EXCLUDED["typescript"]:
         file, _, title = name.partition("::")
         # Node.js 20 has no option to leave out a test, so the call that registers it is disabled.
@@ -109,9 +105,6 @@ def java_tests(release: Release) -> str:
             method and rf"void {method}\(",
             r"private \g<0>",
         )
-    for test in (module / "src/test/java/io/querator/client/work").glob("*.java"):
-        text = re.sub(r"\w+", lambda word: JAVA_RENAMED.get(word[0], word[0]), test.read_text("utf-8"))
-        test.write_text(text, "utf-8")
     return _junit(module, _compile(release, "client", "src/test/java"))
 
 
@@ -126,7 +119,7 @@ def other_examples(release: Release) -> str:
             if expected not in output:
                 raise CheckFailed(f"{file} should print {expected}, but printed:\n{output}")
     for example in SPRING_EXAMPLES:
-        class_path = _compile(release, example, "src")
+        class_path = _compile(release, example, "src", str(release.starter(CURRENT_JAR)))
         if (release.sources / example / "src/test").exists():
             _junit(release.sources / example, class_path)
     for example in ("outbox/django", "outbox/sqlalchemy"):
@@ -175,20 +168,20 @@ def _exclude(file: Path, pattern: str, replacement: str) -> None:
     file.write_text(text, "utf-8")
 
 
-def _compile(release: Release, module: str, sources: str) -> str:
+def _compile(release: Release, module: str, sources: str, *libraries: str) -> str:
     """Compiles against today's client and its libraries, and returns the class path for running."""
     folder = release.sources / module
     own = ["target/test-classes", "src/test/resources"]
     class_path = os.pathsep.join(
         [
             *own,
+            *libraries,
             release.dependencies("."),
             release.client_class_path(CURRENT_JAR),
             release.dependencies(module),
         ]
     )
-    javac = [*JAVA, "com.sun.tools.javac.Main", "-proc:none", "-parameters"]
-    run(*javac, "-cp", class_path, "-d", own[0], *(folder / sources).rglob("*.java"), cwd=folder)
+    run(*JAVAC, "-cp", class_path, "-d", own[0], *(folder / sources).rglob("*.java"), cwd=folder)
     return class_path
 
 

@@ -10,6 +10,7 @@
 
   <modules>
     <module>client</module>
+    <module>sdk/spring-boot</module>
     <module>examples/spring-boot</module>
     <module>examples/outbox/spring-jpa</module>
   </modules>

@@ -25,7 +25,9 @@ JAVA = [
     "-XX:+UseSerialGC",
     "--sun-misc-unsafe-memory-access=allow",
 ]
+STARTER = "sdk/spring-boot"
 SPRING_EXAMPLES = ["examples/spring-boot", "examples/outbox/spring-jpa"]
+JAVAC = [*JAVA, "com.sun.tools.javac.Main", "-proc:none", "-parameters"]
 COMMAND_SECONDS_MAX = 900
 
 # The developer's own node must not be used. Without bytecode, each Python process would start slowly.
@@ -112,6 +114,15 @@ def _is_built(package: Path) -> bool:
     )
 
 
+def _remove_querator(pom: Path) -> None:
+    """Leaves only the dependencies that Maven can download. An example gets spring-tx through the starter."""
+    starter = (
+        r"io\.querator(</groupId>\s*<artifactId>)querator-spring-boot-starter(</artifactId>)\s*<version>.*"
+    )
+    text = re.sub(starter, r"org.springframework\1spring-tx\2", pom.read_text())
+    pom.write_text(re.sub(r"(?s)<dependency>\s*<groupId>io\.querator<.*?</dependency>", "", text))
+
+
 class Release:
     """The release's node and sources. Slow preparations happen on first use, from any process."""
 
@@ -138,10 +149,8 @@ class Release:
         file = self.sources / module / "dependencies.txt"
         with _locked("maven"):
             if not file.exists():
-                for example in SPRING_EXAMPLES:
-                    pom = self.sources / example / "pom.xml"
-                    client = r"(?s)<dependency>\s*<groupId>io\.querator<.*?</dependency>"
-                    pom.write_text(re.sub(client, "", pom.read_text()))
+                for name in (STARTER, *SPRING_EXAMPLES):
+                    _remove_querator(self.sources / name / "pom.xml")
                 shutil.copy(HERE / "tools.xml", self.sources)
                 goal = "org.apache.maven.plugins:maven-dependency-plugin:3.8.1:build-classpath"
                 run(
@@ -159,6 +168,21 @@ class Release:
     def client_class_path(self, jar: Path) -> str:
         """The Java client of a node, with the Protobuf runtime that it was generated for."""
         return libraries(jar, "(?:querator-client|protobuf-java)") + os.pathsep + self.dependencies("client")
+
+    def starter_class_path(self, jar: Path) -> str:
+        """What the Spring Boot starter needs, with the Java client of a node."""
+        return self.client_class_path(jar) + os.pathsep + self.dependencies(STARTER)
+
+    def starter(self, jar: Path) -> Path:
+        """Builds the Spring Boot starter of a node's version, because building a node leaves it out."""
+        name, root = ("current-starter", ROOT) if jar == CURRENT_JAR else ("released-starter", self.sources)
+        sources, classes, archive = root / STARTER / "src/main", WORK / name, WORK / f"{name}.jar"
+        with _locked(name):
+            if not archive.exists():
+                shutil.copytree(sources / "resources", classes)
+                run(*JAVAC, "-cp", self.starter_class_path(jar), "-d", classes, *sources.rglob("*.java"))
+                run(f"{os.environ['JAVA_HOME']}/bin/jar", "--create", "--file", archive, "-C", classes, ".")
+        return archive
 
     def typescript_package(self) -> Path:
         """The release's package folder, with today's build in `dist` and the release's own in `released`."""

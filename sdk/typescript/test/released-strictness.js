@@ -1,4 +1,4 @@
-// Workers of version 0.5.0 and workers with the strictness of 0.6 read what the others have stored.
+// Released workers and today's workers with the strictness of 0.6 read what the others have stored.
 // bin/check-compatibility builds that SDK, and sets QUERATOR_RELEASED_SDK to its folder.
 import assert from "node:assert/strict";
 import axios from "axios";
@@ -6,11 +6,13 @@ import * as current from "querator";
 import { listen, nodeTest, until, url } from "./support.js";
 
 const released = await import(`${process.env.QUERATOR_RELEASED_SDK}/index.js`);
+// Version 0.5.0 has neither that function nor the strictness of 0.6.
+const LATEST = "inChildProcess" in released ? "0.6" : true;
 const SETTINGS = { keepMs: 600_000, retryDelayMs: 1 };
 const EFFECTS = ["card", "card", "invoice", "poll", "poll", "ship"];
 
-function serve(t, sdk, queue, work) {
-  const tasks = new sdk.Tasks(queue, { client: new sdk.Client(url), strict: sdk === released || "0.6" });
+function serve(t, sdk, queue, work, strict = sdk === released ? LATEST : "0.6") {
+  const tasks = new sdk.Tasks(queue, { client: new sdk.Client(url), strict });
   const handler = tasks.task("order").handler((_, item) => work(item, sdk));
   const worker = new sdk.TaskWorker([handler], { concurrency: 1, signals: false, logger: { warn() {} } });
   worker.run();
@@ -31,15 +33,15 @@ function saga(effects, attempts, versions = new Set()) {
   };
 }
 
-for (const [name, first, second, attempts, expected] of [
-  ["a waiting job moves to 0.6", released, current, 2, EFFECTS],
-  ["a waiting job moves back to 0.5.0", current, released, 2, EFFECTS],
-  ["a waiting job with a caught error moves to 0.6", released, current, undefined, EFFECTS.slice(1)],
+for (const [name, first, second, attempts, expected, strict] of [
+  ["a waiting job moves to today's SDK", released, current, 2, EFFECTS],
+  ["a waiting job moves back to the release", current, released, 2, EFFECTS],
+  ["a waiting job with a caught error moves to 0.6", released, current, undefined, EFFECTS.slice(1), true],
 ]) {
   nodeTest(name, async ({ client, newQueue, t }) => {
     const [queue, effects] = [await newQueue(SETTINGS), {}];
     const { id } = await client.produce(queue, {}, { kind: "order" });
-    const worker = serve(t, first, queue, saga(effects, attempts));
+    const worker = serve(t, first, queue, saga(effects, attempts), strict);
     await until(async () => (await client.awaitedSignals(queue, id)).includes("go"));
     await worker.stop();
     serve(t, second, queue, saga(effects, 2));
@@ -49,7 +51,7 @@ for (const [name, first, second, attempts, expected] of [
   });
 }
 
-nodeTest("workers of 0.5.0 and of 0.6 share a queue", async ({ client, newQueue, t }) => {
+nodeTest("released workers and workers of 0.6 share a queue", async ({ client, newQueue, t }) => {
   const [queue, effects, versions, jobs] = [await newQueue(SETTINGS), {}, new Set(), []];
   for (const sdk of [released, current]) serve(t, sdk, queue, saga(effects, 2, versions));
   await until(async () => jobs.push(await client.produce(queue, {}, { kind: "order" })) >= 10 && versions.size === 2);
@@ -60,7 +62,7 @@ nodeTest("workers of 0.5.0 and of 0.6 share a queue", async ({ client, newQueue,
   }
 });
 
-nodeTest("an Axios error that 0.5.0 has stored keeps its status", async ({ client, newQueue, t }) => {
+nodeTest("an Axios error that an earlier mode has stored keeps its status", async ({ client, newQueue, t }) => {
   const [queue, bank] = [await newQueue(SETTINGS), await listen(t, (_, reply) => reply.writeHead(402).end())];
   const order = async (item) => {
     const error = await item.once("charge", () => axios.get(bank.url, { proxy: false })).catch((thrown) => thrown);
@@ -68,7 +70,7 @@ nodeTest("an Axios error that 0.5.0 has stored keeps its status", async ({ clien
     return [error instanceof axios.AxiosError, error.response?.status];
   };
   const { id } = await client.produce(queue, {}, { kind: "order" });
-  const worker = serve(t, released, queue, order);
+  const worker = serve(t, released, queue, order, true);
   await until(async () => (await client.awaitedSignals(queue, id)).includes("go"));
   await worker.stop();
   serve(t, current, queue, order);

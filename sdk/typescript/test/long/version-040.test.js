@@ -1,24 +1,12 @@
 // Builds the SDK of version 0.4.0 from the git history, and runs its workers beside today's.
 import assert from "node:assert/strict";
-import { execFileSync } from "node:child_process";
-import { mkdtempSync, rmSync, symlinkSync } from "node:fs";
-import { tmpdir } from "node:os";
-import { join } from "node:path";
 import { test } from "node:test";
-import { fileURLToPath } from "node:url";
 import * as current from "querator";
 import { BASIC, generate, violation } from "../programs.js";
 import { nodeTest, until } from "../support.js";
+import { buildRelease } from "./build-release.js";
 
-const SDK = fileURLToPath(new URL("../..", import.meta.url));
-const cwd = mkdtempSync(join(tmpdir(), "querator-"));
-process.on("exit", () => rmSync(cwd, { recursive: true }));
-execFileSync("git", ["archive", "--output", join(cwd, "sdk.tar"), "4d89a924"], { cwd: SDK });
-execFileSync("tar", ["-xf", "sdk.tar"], { cwd });
-symlinkSync(join(SDK, "node_modules"), join(cwd, "node_modules"));
-execFileSync(join(SDK, "node_modules/.bin/tsc"), ["--noCheck", "--declaration", "false"], { cwd });
-
-process.env.QUERATOR_RELEASED_SDK = join(cwd, "dist");
+buildRelease("4d89a924");
 // This import also registers the tests that every release must pass.
 const { released, serve, SETTINGS } = await import("../released-workers.js");
 
