@@ -4,7 +4,6 @@ from __future__ import annotations
 
 import asyncio
 import functools
-import inspect
 import weakref
 from collections.abc import Callable, Coroutine
 from contextlib import suppress
@@ -12,20 +11,17 @@ from dataclasses import dataclass
 from typing import Any
 
 from ._items import Item
-from ._journal import prefixed
 from ._step_call import RunningStep, StepCall, in_step
 from ._step_errors import StepErrors
 from ._verdicts import Reject
 
 _Work = Coroutine[Any, Any, Any]
 _PRUNE_EVERY = 1000
-_RACE_ADVICE = "give the wait a timeout, or use wait_for_any for the first of several signals"
 
 
 @dataclass(eq=False, slots=True)
 class _Pending:
     name: str
-    is_wait: bool
     unstarted: weakref.ref[_Work] | None = None
 
 
@@ -36,13 +32,9 @@ class AsyncCalls:
         self._pending: set[_Pending] = set()
         self._dropped: list[str] = []
         self._rejected: set[asyncio.Task[Any]] = set()
-        self._racing: dict[_Pending, asyncio.Task[Any]] = {}
-        """The waits whose tasks are awaited only until the first has ended. None may be left behind."""
 
-    def watch(
-        self, item: Item[Any], name: str, start: Callable[[], _Work], has_effect: bool, is_wait: bool
-    ) -> _Work:
-        self._pending.add(pending := _Pending(name, is_wait))
+    def watch(self, item: Item[Any], name: str, start: Callable[[], _Work], has_effect: bool) -> _Work:
+        self._pending.add(pending := _Pending(name))
         work = self._run(item, pending, start, has_effect)
         outer = in_step.get()
         pending.unstarted = weakref.ref(work, lambda _: self._note_dropped(name, outer))
@@ -57,8 +49,6 @@ class AsyncCalls:
         self, item: Item[Any], pending: _Pending, start: Callable[[], _Work], has_effect: bool
     ) -> Any:
         pending.unstarted = None
-        if pending.is_wait and (task := asyncio.current_task()) and _is_racing(task):
-            self._racing[pending] = task
         try:
             return await start()
         except GeneratorExit:
@@ -66,8 +56,6 @@ class AsyncCalls:
         except BaseException as error:
             call = StepCall(item, blocking=False)
             if isinstance(error, asyncio.CancelledError):
-                if pending in self._racing and _may_continue(call):
-                    call.attempt.end(_race_refusal(pending))
                 if has_effect and isinstance(rule := call.journal.rule, StepErrors):
                     rule.interrupt(call, pending.name, error)
                 raise
@@ -80,17 +68,13 @@ class AsyncCalls:
                 is_fatal = call.attempt.is_failing or (isinstance(error, Reject) and _is_in_task_group())
             if is_fatal and not item.cancelled:
                 with suppress(asyncio.CancelledError):  # The call already has its outcome.
-                    if isinstance(error, Reject) and not (outer or call.attempt.is_failing):
-                        await _hold_rejection(call, pending.name)
-                    else:
-                        await call.attempt.let_others_proceed(outer)
+                    await call.attempt.let_others_proceed(outer)
                     if not isinstance(error, Exception):  # The task with the step's error raises first.
                         await call.attempt.let_others_proceed(outer)
                 item.raise_if_cancelled()
             raise
         finally:
             self._pending.discard(pending)
-            self._racing.pop(pending, None)
 
     def _note_rejected(self) -> None:
         if len(self._rejected) % _PRUNE_EVERY == 0:
@@ -101,55 +85,18 @@ class AsyncCalls:
     def require_none_dropped(self, call: StepCall) -> None:
         if self._dropped:
             call.reject_unawaited(self._dropped[0])
-        for pending, task in list(self._racing.items()):
-            # A cancelled task would notice it only after the next step has started.
-            if getattr(task, "cancelling", int)() and _may_continue(call):
-                call.fail(_race_refusal(pending))
 
     def require_all_awaited(self, call: StepCall) -> None:
         for task in list(self._rejected):
             if _is_unread(task) and isinstance(error := task.exception(), Reject):
                 call.fail(error)
-        for pending in list(self._racing):
-            call.fail(_race_refusal(pending))
         for pending in list(self._pending):
             call.reject_unawaited(pending.name)
-
-
-async def _hold_rejection(call: StepCall, name: str) -> None:
-    """Lets the other tasks proceed, but in a replay no further than their waits let them the first time."""
-    record = prefixed("querator:raised:", name)
-    if not call.stored(record):
-        await call.attempt.let_others_proceed()
-    if call.stored(record) or call.attempt.waiters:
-        await call.take_late_turn(record)
-    if call.journal.unstored_steps:  # A deploy has added a step, which every replay would interrupt.
-        await call.attempt.let_others_proceed()
 
 
 def _is_unread(task: asyncio.Task[Any]) -> bool:
     """Whether the task has an exception that nobody has read. asyncio has no public way to ask this."""
     return getattr(task, "_log_traceback", False)
-
-
-def _is_racing(task: asyncio.Task[Any]) -> bool:
-    """`asyncio.wait` and `as_completed` show only in the callbacks that they add to their tasks."""
-    for callback, _ in getattr(task, "_callbacks", None) or ():
-        name = getattr(callback, "__qualname__", "")
-        if name.startswith(("as_completed.", "_AsCompletedIterator.")):
-            return True
-        if name.startswith("_wait.<locals>."):
-            return inspect.getclosurevars(callback).nonlocals.get("return_when") == asyncio.FIRST_COMPLETED
-    return False
-
-
-def _may_continue(call: StepCall) -> bool:
-    """A handler also cancels its tasks while it unwinds."""
-    return not (call.attempt.ending is not None or call.attempt.has_failed_step or call.item.cancelled)
-
-
-def _race_refusal(loser: _Pending) -> Reject:
-    return Reject(f"the wait {loser.name!r} takes part in a race; {_RACE_ADVICE}")
 
 
 def _is_in_task_group() -> bool:
@@ -158,12 +105,12 @@ def _is_in_task_group() -> bool:
     return any("TaskGroup." in getattr(each, "__qualname__", "") for each, _ in callbacks)
 
 
-def _watched(method: Callable[..., _Work], has_effect: bool, is_wait: bool = False) -> Any:
+def _watched(method: Callable[..., _Work], has_effect: bool) -> Any:
     @functools.wraps(method)
     def call(item: Item[Any], *args: object, **kwargs: object) -> _Work:
         calls = item._attempt.async_calls = item._attempt.async_calls or AsyncCalls()
         name = str(args[0] if args else kwargs.get("name", kwargs.get("names")))
-        return calls.watch(item, name, functools.partial(method, item, *args, **kwargs), has_effect, is_wait)
+        return calls.watch(item, name, functools.partial(method, item, *args, **kwargs), has_effect)
 
     return call
 
@@ -172,9 +119,9 @@ class WatchedItem(Item[Any]):
     """The class of items since 0.6. An `async def` of `Item` cannot notice a call that is never awaited."""
 
     once_async = _watched(Item.once_async, has_effect=True)
-    gather_async = _watched(Item.gather_async, has_effect=True, is_wait=True)
+    gather_async = _watched(Item.gather_async, has_effect=True)
     loop_async = _watched(Item.loop_async, has_effect=True)
     save_async = _watched(Item.save_async, has_effect=False)
-    pause_async = _watched(Item.pause_async, has_effect=False, is_wait=True)
-    wait_for_async = _watched(Item.wait_for_async, has_effect=False, is_wait=True)
-    wait_for_any_async = _watched(Item.wait_for_any_async, has_effect=False, is_wait=True)
+    pause_async = _watched(Item.pause_async, has_effect=False)
+    wait_for_async = _watched(Item.wait_for_async, has_effect=False)
+    wait_for_any_async = _watched(Item.wait_for_any_async, has_effect=False)

@@ -15,7 +15,6 @@ from typing import TYPE_CHECKING, Any, TypeVar
 
 from ._journal import Journal, Json, Round
 from ._policy import Policy
-from ._turns import IDLE_TURNS
 from ._verdicts import GiveBack, Unreadable
 
 if TYPE_CHECKING:
@@ -30,6 +29,8 @@ Send = Callable[[str, Json], "Future[Json]"]
 SIGNALS_MAX = 32
 _WAIT_SECONDS_MIN = 0.001
 _WAIT_SECONDS_MAX = 365 * 24 * 3600
+# Each level of `asyncio.gather` or of a task group takes a few turns of the event loop between two steps.
+_IDLE_TURNS = 20
 
 running_item: ContextVar[Item[Any]] = ContextVar("querator_item")
 
@@ -140,7 +141,7 @@ class Attempt:
         self.waiters += 1
         try:
             idle_turns = 0
-            while idle_turns < IDLE_TURNS:
+            while idle_turns < _IDLE_TURNS:
                 started = self._started
                 await asyncio.sleep(0)
                 running = self.running_in(outer)

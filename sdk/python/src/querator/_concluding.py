@@ -8,7 +8,6 @@ from ._items import Item
 from ._joins import keep_last_results
 from ._outputs import Gather
 from ._step_call import StepCall
-from ._unreached import warn_of_unreached
 from ._unread_rejections import require_all_read
 from ._unreadable import settle_unreadable
 
@@ -26,13 +25,10 @@ async def conclude(item: Item[Any], raised: BaseException | None, blocking: bool
                 require_all_read(call)
                 if attempt.async_calls:
                     attempt.async_calls.require_all_awaited(call)
-                if attempt.policy.since_0_6 and attempt.had_checkpoints:
-                    await warn_of_unreached(call)
         with suppress(Suspended):
             await settle_unreadable(call)
     if not attempt.observer:  # The tracebacks would keep the handler's variables in a reference cycle.
         call.journal.rule.take_errors()
     attempt.async_calls = None
     call.journal.thread_rejections.clear()
-    call.journal.turns.clear()
     return raised

@@ -3,8 +3,6 @@
 from __future__ import annotations
 
 import hashlib
-import itertools
-from asyncio import AbstractEventLoop
 from concurrent.futures import Future
 from dataclasses import dataclass, field
 from threading import Thread
@@ -13,7 +11,6 @@ from typing import TYPE_CHECKING, Any
 if TYPE_CHECKING:
     from ._error_rule import ErrorRule
     from ._step_call import RunningStep
-    from ._turns import Turns
     from ._unread_rejections import ThreadRejection
 
 Json = dict[str, Any]
@@ -27,8 +24,6 @@ LOOP_PREFIX = "querator:loop:"
 ROUND_PREFIX = "querator:round:"
 ATTEMPTS_PREFIX = "querator:attempts:"
 UNREADABLE = "querator:unreadable"
-NESTED = "querator:nested"
-UNREACHED = "querator:unreached"
 DJANGO_HISTORY = "django.tasks"
 FRESH = "fresh"
 """Marks a record in the journal that this attempt has written."""
@@ -87,17 +82,8 @@ class Journal:
         self.pages: dict[str, Future[Json]] = {}
         """Concurrent steps share the calls that list the checkpoints."""
         self.records: dict[Key, Json] = {}
-        self.positions: dict[Key, int] = {}
-        """The places of the records in the order of their first writes, in which a node lists them too."""
-        self.turns: dict[AbstractEventLoop, Turns] = {}
         self.names: dict[Key, bool] = {}
         """The names that this attempt has used, and whether each can be used again."""
-        self.read: set[Key] = set()
-        """The records that `saved` has read."""
-        self.last_replayed = -1
-        """The latest position of a step that has returned a stored outcome without running."""
-        self.nesting: Key | None = None
-        """The latest `NESTED` record that a call has found or begun to write."""
         self.gathers: set[str] = set()
         """The gathers that the handler has called, even if the job was already waiting."""
         self.gathers_in_threads = False
@@ -112,7 +98,6 @@ class Journal:
         """The oldest comes first."""
         self.thread_rejections: dict[RunningStep | Round | None, list[ThreadRejection]] = {}
         """The rejections that were raised in other threads, by the step or round that must read them."""
-        self._next_position = itertools.count()
         self._written_count = 0
         self._written_bytes = 0
         self._by_round: dict[tuple[str, int], set[Key]] = {}
@@ -121,7 +106,6 @@ class Journal:
         self._count(self.records.get(key), -1)
         self._count(record, 1)
         self.records[key] = record
-        self.positions.setdefault(key, next(self._next_position))
         if record.get("loop"):
             self._by_round.setdefault((record["loop"], record["round"]), set()).add(key)
 
@@ -132,8 +116,6 @@ class Journal:
         assert finished.ended, "a round's records are needed until it has ended"
         for key in self._by_round.pop((LOOP_PREFIX + finished.loop, finished.number), ()):
             self._count(self.records.pop(key), -1)
-            del self.positions[key]
-            self.read.discard(key)
         for key in finished.keys:
             self.names.pop(key, None)
         self.rule.forget(finished)

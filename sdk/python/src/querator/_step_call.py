@@ -2,15 +2,13 @@
 
 from __future__ import annotations
 
-import asyncio
 import copy
 import inspect
-import math
 import os
 import threading
 from collections.abc import Callable, Iterator
 from concurrent.futures import Future
-from contextlib import contextmanager, nullcontext
+from contextlib import contextmanager
 from contextvars import ContextVar
 from typing import TYPE_CHECKING, Any, NoReturn, TypeVar
 
@@ -24,7 +22,6 @@ from ._parts import read_value
 from ._payloads import to_json
 from ._step_errors import StepErrors
 from ._stray_steps import has_reached
-from ._turns import Turns
 from ._unread_rejections import require_all_read
 from ._verdicts import Reject
 
@@ -106,14 +103,6 @@ def _is_unwinding(error: BaseException) -> bool:
     return any(isinstance(each, Suspended) for each in leaves_of(error))
 
 
-def _cancel_again(cancel: asyncio.CancelledError) -> None:
-    task = asyncio.current_task()
-    assert task, "only a task can be cancelled"
-    if uncancel := getattr(task, "uncancel", None):  # From Python 3.11, a task counts its cancellations.
-        uncancel()
-    task.cancel(*cancel.args)
-
-
 async def resolved(call: StepCall, value: object) -> object:
     """Awaits what a function of the handler has returned."""
     if not inspect.isawaitable(value):
@@ -140,9 +129,6 @@ class StepCall:
         self.enclosing: RunningStep | None = self._callers_step()
         self.round: Round | None = self.enclosing.call.round if self.enclosing else self._callers_round()
         self._claimed: list[Key] = []
-        self._has_waited = False
-        self.turns = self._callers_turns() if not blocking and self.attempt.policy.since_0_6 else None
-        """Threads and the earlier modes get their outcomes in any order."""
         if self.enclosing:
             self.enclosing.has_inner_calls = True
 
@@ -151,12 +137,6 @@ class StepCall:
         with self.attempt.lock:
             self.attempt.journal = self.attempt.journal or journal
             return self.attempt.journal
-
-    def _callers_turns(self) -> Turns:
-        loop, known = asyncio.get_running_loop(), self.journal.turns
-        turns = known.get(loop) or known.setdefault(loop, Turns(loop))
-        turns.note_caller()
-        return turns
 
     def _callers_step(self) -> RunningStep | None:
         if (inherited := in_step.get()) and inherited.call.item is self.item:
@@ -239,8 +219,7 @@ class StepCall:
     async def load(self) -> None:
         if not self.attempt.loaded:
             self.require_own_process()
-            with self.turns.loading() if self.turns else nullcontext():
-                records = await self._list(self.journal.pages)
+            records = await self._list(self.journal.pages)
             with self.attempt.lock:
                 if not self.attempt.loaded:
                     for each in records:
@@ -310,45 +289,7 @@ class StepCall:
         return self.attempt.policy.declared if answer.get("forbidden") else answer.get("info")
 
     async def answer(self, future: Future[T]) -> T:
-        self._has_waited = not future.done()
         return future.result() if self.blocking else await shielded(future)
-
-    async def take_turn(self, name: str) -> None:
-        """Returns when the handler may get the outcome that is stored under this name."""
-        if not self.turns or (self._has_waited and self.turns.can_skip()):
-            return
-        key = self.stored_name(name), False
-        is_replayed = FRESH not in self.journal.records[key]
-        self.turns.replayed += is_replayed
-        try:
-            await self.turns.take(self.journal.positions[key])
-        except asyncio.CancelledError as cancel:
-            if self.item.cancelled or not is_replayed:
-                raise
-            # Every replay would be interrupted here, so the task gets its outcome before it is cancelled.
-            await self.take_turn(name)
-            _cancel_again(cancel)
-        finally:
-            self.turns.replayed -= is_replayed
-
-    async def take_late_turn(self, name: str, has_fitted: bool = False) -> None:
-        """Like `take_turn`, for an outcome such as a signal, which does not say when the handler saw it.
-
-        The record `name` stores that position if the handler has other tasks. It also stores that a signal
-        has fitted its type.
-        """
-        if not self.attempt.policy.since_0_6:
-            return
-        with self.attempt.running(self.round, nested=True):
-            if not self.stored(name):
-                if self.turns:
-                    await self.turns.take(math.inf)
-                is_needed = has_fitted or (self.turns and self.turns.has_other_callers())
-                is_over = self.attempt.has_failed_step or self.attempt.ending is not None
-                if not is_needed or is_over or self.journal.is_full(with_signals=not self.attempt.can_loop):
-                    return
-                await self.write(name, value=to_json(has_fitted))
-            await self.take_turn(name)
 
     @contextmanager
     def calling_node(self, name: str = "") -> Iterator[None]:

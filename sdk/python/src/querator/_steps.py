@@ -1,11 +1,10 @@
 """Steps and cursors. Waits, joins and loops build on these functions.
 
 Every attempt runs the handler from its first line. A step claims its name, and looks it up in the job's
-checkpoints (`Journal`). A stored outcome is returned or raised. Otherwise the step runs, its outcome
+checkpoints (`Journal`). A stored outcome is returned or raised at once. Otherwise the step runs, its outcome
 is stored, and only then does the handler get it, decoded from the stored text. The first run and a replay
 therefore see the same thing, and a crash repeats only the steps that were running. Steps are matched by name
-and not by position, so they can run concurrently, and a deploy can add one. In asyncio, `Turns` hands out
-concurrent outcomes in the order in which they were stored.
+and not by position, so they can run concurrently, and a deploy can add one.
 
 An outcome is a value or a `Reject`. Any other error is not replayed, so with strictness 0.6, no step may
 follow from it. For example, `reserve` is stored, `charge` times out, and the handler catches that and calls
@@ -32,7 +31,6 @@ from ._policy import require_retired
 from ._step_call import RunningStep, StepCall
 from ._step_values import Codec, value_type
 from ._transactions import ask_for_transaction, require_no_transaction
-from ._unreached import note_nesting
 from ._unread_rejections import require_none_lost
 from ._values import require_json_type
 from ._verdicts import Reject
@@ -83,7 +81,6 @@ async def saved(call: StepCall, name: str, default: object, returns: Any, retire
     await call.load()
     if not (stored := call.stored(name) or call.outside_rounds().stored(name)):
         return default
-    call.journal.read.add((stored["name"], False))
     codec = Codec(call, name, returns or Any, retired, "saved value")
     if returns and not stored.get("rejected") and not call.attempt.policy.since_0_6:
         return codec.decode(
@@ -109,8 +106,6 @@ async def begin(call: StepCall, name: str, signal: bool = False, reusable: bool 
         await call.journal.rule.flush(call)
         if call.attempt.observer and not reusable:
             await call.attempt.observer.reached(call, name)
-    elif call.attempt.policy.since_0_6:
-        await note_nesting(call)
 
 
 @contextmanager
@@ -127,24 +122,14 @@ def repeatable(call: StepCall) -> Iterator[None]:
 async def run_step(
     call: StepCall, name: str, function: Callable[[], object], codec: Codec, attempts: int | None = None
 ) -> Any:
-    if stored := call.stored(name):
-        with call.attempt.lock:
-            position = call.journal.positions[call.stored_name(name), False]
-            call.journal.last_replayed = max(call.journal.last_replayed, position)
-    else:
+    if not (stored := call.stored(name)):
         call.item.raise_if_cancelled()
         require_no_transaction(call)
         if call.attempt.observer:
             function = call.attempt.observer.function_of(call, name, function)
         with _room_for(call, name):
-            if call.turns:
-                await call.turns.let_replay_proceed()
-                call.item.raise_if_cancelled()
             stored = await call.write(name, **await _execute(call, name, function, codec, attempts))
-    if stored.get("rejected"):
-        await call.take_turn(name)
-    value = codec.read(stored)  # A value that does not fit ends the attempt before another step can start.
-    await call.take_turn(name)
+    value = codec.read(stored)
     call.journal.rule.note_progress(call, steps=1)
     return value
 

@@ -8,19 +8,14 @@ from typing import Any, NoReturn
 from ._attempt import SIGNALS_MAX, Suspended, Wait
 from ._durations import Duration, parse_time
 from ._journal import Json, is_sent, prefixed, require_name
-from ._misfits import misfit_of
 from ._outputs import Gather
 from ._payloads import to_json
 from ._step_call import StepCall
 from ._steps import begin
 from ._strict import warn_once
 from ._unread_rejections import watched
-from ._unreadable import leave_or_warn
 from ._values import read_typed, require_json_type
-from ._verdicts import Reject, SignalTimeout, stored_rejection
-
-_ENDED_PREFIX = "querator:ended:"
-_RECEIVED_PREFIX = "querator:received:"
+from ._verdicts import SignalTimeout, stored_rejection
 
 
 async def pause(call: StepCall, name: str, duration: Duration | datetime, signal: str | None) -> bool | None:
@@ -39,7 +34,6 @@ async def pause(call: StepCall, name: str, duration: Duration | datetime, signal
                 await call.load_new_signals()
             await call.write(woken, value=to_json(is_sent(call.signal(signal))))
     end_wait(call)
-    await call.take_late_turn(prefixed(_ENDED_PREFIX, name))
     return bool(call.stored_value(woken)) if signal else None
 
 
@@ -50,12 +44,11 @@ async def wait_for(call: StepCall, name: str, timeout: Duration | None, default:
     arrived = await _first_signal(call, [name], timeout)
     await _take(call, [name])
     if not arrived:
-        await call.take_late_turn(prefixed(_RECEIVED_PREFIX, name))
         if default is ...:
             reason = f"the signal {name!r} did not arrive in time"
             raise watched(call, name, stored_rejection(reason, SignalTimeout))
         return default
-    value = await _receive(call, name, wanted)
+    value = read_signal(call.journal.records[name, True], wanted)
     if expects_bool and not isinstance(value, bool):
         message = "a signal with a boolean default is not a boolean; pass returns=bool, or use strict mode"
         warn_once(message, kind=call.item.kind, signal=name)
@@ -73,7 +66,6 @@ async def wait_for_any(call: StepCall, names: Sequence[str], timeout: Duration |
         await call.write(step, value=to_json(await _first_signal(call, names, timeout)))
     winner = call.stored_value(step)
     await _take(call, [winner] if winner else names)
-    await call.take_late_turn(prefixed(_ENDED_PREFIX, step))
     if not winner:
         reason = f"none of the signals {list(names)} arrived in time"
         raise watched(call, names[0], stored_rejection(reason, SignalTimeout))
@@ -131,20 +123,6 @@ async def _take(call: StepCall, signals: Sequence[str]) -> None:
                 "the loop's state into the signal's name, or use pause with signal for a reminder"
             )
     end_wait(call)
-
-
-async def _receive(call: StepCall, name: str, wanted: Any) -> Any:
-    """Only a signal that has never fitted is the sender's mistake. Otherwise, its type has changed."""
-    record = prefixed(_RECEIVED_PREFIX, name)
-    try:
-        value = read_signal(call.journal.records[name, True], wanted)
-    except Reject as rejection:
-        if call.stored_value(record) and rejection.__cause__:
-            leave_or_warn(call, f"the signal {name!r}", misfit_of(rejection.__cause__, "value"))
-        await call.take_late_turn(record)
-        raise
-    await call.take_late_turn(record, has_fitted=wanted is not Any)
-    return value
 
 
 def read_signal(stored: Json, wanted: Any) -> Any:

@@ -20,15 +20,11 @@ interface Started {
   ended?: Promise<unknown>;
 }
 
-const RACE_ADVICE = "give the wait a timeoutMs, or use waitForAny for the first of several signals";
-
 /** Finds the calls whose outcomes a handler, round or step has not seen, because of a forgotten `await` or a race. */
 export class Awaits {
   readonly #rejected = new WeakMap<object, Rejected[]>();
   /** The names of the steps whose values have not reached their caller yet. */
   readonly #unseen = new WeakMap<object, Map<Watched, string>>();
-  /** The names of the waits that are not over. */
-  readonly #waiting = new WeakMap<object, Map<Watched, string>>();
   /** The steps and pauses that may still lack an `await`, in the order of their calls. */
   readonly #started = new WeakMap<object, Map<Watched, Started>>();
 
@@ -53,29 +49,13 @@ export class Awaits {
     const { insideStep, caller } = this.context.branches;
     this.#noteStart(outcome, { name, ended: outcome.catch(() => undefined) });
     if (insideStep) return this.watch(name, outcome);
-    outcome.onRace = () =>
-      this.#refuseRace(
-        "a step takes part in a race; put Promise.race, Promise.any or a timeout inside the step",
-        `'${name}'`,
-      );
+    outcome.onRace = () => this.#refuseRace(name);
     const unseen = this.#unseen.get(caller) ?? new Map<Watched, string>();
     this.#unseen.set(caller, unseen.set(outcome, name));
     return this.watch(name, outcome, () => {
       if (outcome.awaited) unseen.delete(outcome);
       else outcome.fulfilled = true;
     });
-  }
-
-  /** Like `watch`, for a wait. */
-  watchWait(name: unknown, outcome: Watched): Promise<never> {
-    const { insideStep, caller } = this.context.branches;
-    if (insideStep) return this.watch(name, outcome);
-    outcome.onRace = () => this.#refuseRace(`a wait takes part in a race; ${RACE_ADVICE}`, `('${String(name)}')`);
-    const waiting = this.#waiting.get(caller) ?? new Map<Watched, string>();
-    this.#waiting.set(caller, waiting.set(outcome, String(name)));
-    const watched = this.watch(name, outcome, () => waiting.delete(outcome));
-    outcome.passesOnRace = true;
-    return watched;
   }
 
   watchPause(name: string, outcome: Promise<never>): Promise<never> {
@@ -96,13 +76,11 @@ export class Awaits {
 
   /** Call it when a handler, round or step has returned. It waits for that caller's calls, and then checks them. */
   async finish(caller = this.context.branches.caller): Promise<void> {
-    const { branches, item, links, turns } = this.context;
-    // A call that only waits for its turn has not been abandoned.
-    while (turns.isBusy && caller.running.size > 0) await nextTurn();
+    const { branches, item, links } = this.context;
     const hasCaughtWait = this.#rejected
       .get(caller)
       ?.some((each) => each.error instanceof Waiting && each.outcome.awaited);
-    const [abandoned, abandonedWait] = [this.#abandonedStep(caller), this.#abandonedWait(caller)];
+    const abandoned = this.#abandonedStep(caller);
     while (caller.running.size > 0) await Promise.all(caller.running);
     // If that step has failed since, a retry would run it again after its fallback.
     if (abandoned !== undefined && !item.signal.aborted) {
@@ -110,13 +88,6 @@ export class Awaits {
         links.rules.strict,
         "a step was not awaited to its end; await each step, and put a race or a timeout inside the step",
         (problem) => branches.reject(`${problem} ('${abandoned}' was still running, and may have had its effect)`),
-      );
-    }
-    // A race of async functions looks like a `Promise.all` in which one of them has thrown, so it cannot be refused.
-    if (abandonedWait !== undefined && branches.halt instanceof Waiting) {
-      links.warn(
-        `the handler returned before its wait '${abandonedWait}' was over, so the job keeps waiting; instead of a race, ${RACE_ADVICE}`,
-        { wait: abandonedWait },
       );
     }
     const rejected = this.#rejected.get(caller);
@@ -140,12 +111,6 @@ export class Awaits {
       if (!awaited) this.#warnOfUnawaited();
     }
     return undefined;
-  }
-
-  /** Names a wait that is not over, and for which the caller has stopped waiting. */
-  #abandonedWait(caller: Caller): string | undefined {
-    if (this.context.branches.halt || this.#rejected.has(caller)) return undefined;
-    return [...(this.#waiting.get(caller) ?? [])].find(([{ awaited }]) => awaited)?.[1];
   }
 
   #noteStart(outcome: Watched, call: Started): void {
@@ -183,9 +148,10 @@ export class Awaits {
     }
   }
 
-  /** The loser could not be stopped. */
-  #refuseRace(problem: string, call: string): void {
-    if (this.context.isCurrent) this.context.branches.reject(`${problem} ${call}`);
+  /** The loser could not be stopped, and a replay could have another winner. */
+  #refuseRace(name: string): void {
+    const problem = "a step takes part in a race; put Promise.race, Promise.any or a timeout inside the step";
+    if (this.context.isCurrent) this.context.branches.reject(`${problem} '${name}'`);
     else refuseOrWarn(false, problem);
   }
 

@@ -78,11 +78,6 @@ export class Branches {
     return this.#place?.step !== undefined;
   }
 
-  /** How many calls have not ended yet. */
-  get runningCount(): number {
-    return this.#running.size;
-  }
-
   get caller(): Caller {
     return this.#joiningStep ?? this.scope;
   }
@@ -104,11 +99,10 @@ export class Branches {
   }
 
   /** Runs a call of the handler, unless the attempt has halted. */
-  start<V>(call: () => Promise<unknown>, onRefusal?: () => void): Promise<V> {
+  start<V>(call: () => Promise<unknown>): Promise<V> {
     const [scope, enclosing] = [this.scope, this.#place?.step];
     const refusal = this.#refusal(scope);
     if (this.#failure && !enclosing && !this.#ended) this.triedToContinue = true;
-    if (refusal) onRefusal?.();
     if (refusal && (this.halt || enclosing?.failed) && ++this.#refusals > REFUSALS_MAX) {
       enclosing?.abandon?.(refusal);
       if (this.halt) this.abandonHandler();

@@ -11,8 +11,6 @@ import type { ErrorRules } from "./error-rules.js";
 import type { QueueSettings } from "./queue-settings.js";
 import { Records } from "./records.js";
 import { StepErrors } from "./step-errors.js";
-import { Turns } from "./turns.js";
-import { noteNesting } from "./unreached.js";
 
 /** How steps reach the node, the clock and the log. */
 export interface StepLinks {
@@ -34,7 +32,6 @@ export class StepContext {
   readonly errors: ErrorRules;
   readonly values = new CheckedValues(this);
   readonly awaits = new Awaits(this);
-  readonly turns = new Turns();
   /** Each `Reject` that a step or wait has thrown. */
   readonly rejections = new WeakSet<object>();
   /** Whether the rules of 0.6 apply. */
@@ -57,7 +54,6 @@ export class StepContext {
   async prepare(step: string): Promise<void> {
     this.#checkNotCancelled(step);
     await Promise.all([this.records.load(), this.errors.tracker?.beforeCall(step)]);
-    if (this.isCurrent && this.branches.insideStep) await noteNesting(this);
     this.errors.guard?.noteCall(step);
     this.#checkNotCancelled(step);
   }

@@ -41,33 +41,24 @@ export class Effects {
 
   /** Replays the outcome of a step. If there is none, `run` must store one. */
   async step(name: string, shape: Shape, run: (call: StepCall) => Promise<Checkpoint>): Promise<unknown> {
-    const { branches, records, errors, values, turns, isCurrent } = this.context;
+    const { branches, records, errors, values } = this.context;
     const { scope } = branches;
     branches.claim(name);
     const call = { scope, name, number: (scope.calls.get(name) ?? 0) + 1 };
     scope.calls.set(name, call.number);
     errors.tracker?.note("called", call);
     await this.context.prepare(name);
-    const replayed = records.steps.get(scope.storedName(name));
     let stored: Checkpoint;
     try {
       errors.replay(call);
-      stored = replayed ?? (await (this.#resumeRejection(call) ?? run(call)));
+      stored = records.steps.get(scope.storedName(name)) ?? (await (this.#resumeRejection(call) ?? run(call)));
     } catch (error) {
       scope.used.delete(name);
       throw error;
     }
-    const position = records.positionOf(scope.storedName(name));
-    if (replayed) scope.lastReplayed = Math.max(scope.lastReplayed, position);
-    const turn = isCurrent ? turns.take(position) : undefined;
-    if (stored.rejected) {
-      if (turn) await turn;
-      throw this.#rejectionOf(call, stored.value);
-    }
+    if (stored.rejected) throw this.#rejectionOf(call, stored.value);
     errors.tracker?.note("returned", call);
-    // A value that does not fit halts the attempt at once, before a concurrent step can start.
-    const value = values.restore(`the step '${name}'`, records.decode(stored), shape);
-    return turn ? (await Promise.all([value, turn]))[0] : value;
+    return values.restore(`the step '${name}'`, records.decode(stored), shape);
   }
 
   async execute(call: StepCall, work: Work, shape: Shape, attempts?: number): Promise<Checkpoint> {
@@ -126,7 +117,6 @@ export class Effects {
     item.signal.throwIfAborted();
     const stored = records.steps.get(scope.storedName(name)) ?? records.steps.get(name);
     if (!stored) return fallback;
-    (stored.name === name ? outside : scope).read.add(stored.name);
     if (stored.rejected && this.context.isCurrent) {
       throw this.#rejectionOf({ scope: stored.name === name ? outside : scope, name, number: 1 }, stored.value);
     }

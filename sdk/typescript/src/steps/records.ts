@@ -15,9 +15,6 @@ export class Records {
   readonly steps = new Map<string, Checkpoint>();
   /** In the order in which they arrived. */
   readonly signals = new Map<string, Checkpoint>();
-  /** The places of the steps in the order of their first writes, in which a node lists them too. */
-  readonly #positions = new Map<string, number>();
-  #nextPosition = 0;
   readonly #usage = { count: 0, bytes: 0 };
   #loaded?: Promise<void>;
 
@@ -46,12 +43,6 @@ export class Records {
   value<V>(name: string): V | undefined {
     const stored = this.steps.get(name);
     return stored && (this.decode(stored) as V);
-  }
-
-  positionOf(name: string): number {
-    const position = this.#positions.get(name);
-    assert(position !== undefined, "only a stored step has a position");
-    return position;
   }
 
   decode(stored: Checkpoint): unknown {
@@ -88,7 +79,6 @@ export class Records {
       if (stored.loop !== loop) continue;
       this.#count(stored, -1);
       this.steps.delete(stored.name);
-      this.#positions.delete(stored.name);
     }
   }
 
@@ -119,7 +109,6 @@ export class Records {
     this.#count(space.get(stored.name), -1);
     this.#count(stored, 1);
     space.set(stored.name, stored);
-    if (!stored.signal && !this.#positions.has(stored.name)) this.#positions.set(stored.name, this.#nextPosition++);
   }
 
   #count(stored: Checkpoint | undefined, sign: 1 | -1): void {

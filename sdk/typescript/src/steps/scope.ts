@@ -12,8 +12,6 @@ export const PREFIX = {
   woken: "querator:woken:",
   parts: "querator:parts:",
   taken: "querator:taken:",
-  ended: "querator:ended:",
-  received: "querator:received:",
   fields: "querator:fields:",
   loop: "querator:loop:",
   round: "querator:round:",
@@ -21,10 +19,6 @@ export const PREFIX = {
 
 /** The record of why a worker could not read the job. */
 export const UNREADABLE = "querator:unreadable";
-/** The record that comes before the first call inside a step. */
-export const NESTED = "querator:nested";
-/** The record of the stored steps that the job or one of its rounds has completed without. */
-export const UNREACHED = "querator:unreached";
 
 /** A name that would be too long is hashed. */
 export function prefixed(prefix: string, name: string): string {
@@ -43,12 +37,6 @@ export class Scope {
   /** The schemas that `saved` was given. They also check the later writes of those names. */
   readonly shapes = new Map<string, Shape>();
   readonly running = new Set<Promise<unknown>>();
-  /** The stored names that `saved` has read. */
-  readonly read = new Set<string>();
-  /** The latest position of a step that has returned a stored outcome without running. */
-  lastReplayed = -1;
-  /** The write of `NESTED`. */
-  nesting?: Promise<unknown>;
   ended = false;
 
   constructor(readonly round?: { loop: string; number: number }) {}

@@ -4,7 +4,7 @@ import { checkName } from "../checks.js";
 import type { Checkpoint } from "../messages.js";
 import { checkOptions } from "../options.js";
 import { Wait } from "../outputs.js";
-import { misfitText, validate } from "../tasks/schemas.js";
+import { validate } from "../tasks/schemas.js";
 import { checkedMs, YEAR_MS } from "../time.js";
 import { Reject } from "../verdicts.js";
 import { warnOnce } from "../warnings.js";
@@ -42,14 +42,11 @@ export class Waits {
     await this.context.prepare(name);
     const isNew = !records.steps.has(branches.scope.storedName(name));
     const deadline = await this.#deadlineOf(name, ms);
-    let isWoken: unknown;
     if (signal !== undefined) {
-      isWoken = await this.#remember(prefixed(PREFIX.woken, name), () => this.#arrives(signal, deadline, isNew));
-    } else if (links.now() < deadline) {
-      throw await this.#suspend([], deadline);
+      return this.#remember(prefixed(PREFIX.woken, name), () => this.#arrives(signal, deadline, isNew));
     }
-    await this.#end(prefixed(PREFIX.ended, name));
-    return isWoken;
+    if (links.now() < deadline) throw await this.#suspend([], deadline);
+    return undefined;
   }
 
   async waitFor(name: string, options: WaitOptions): Promise<unknown> {
@@ -61,8 +58,7 @@ export class Waits {
     await this.context.prepare(name);
     const signal = await this.#firstSignal([name], options.timeoutMs);
     await this.#take(name);
-    if (signal) return this.#receive(signal, options);
-    await this.#end(prefixed(PREFIX.received, name));
+    if (signal) return this.#decode(signal, options);
     if ("default" in options) return options.default;
     throw new TimedOut(`the signal '${name}' did not arrive in time`);
   }
@@ -77,7 +73,6 @@ export class Waits {
     await this.context.prepare(step);
     const name = await this.#remember(step, async () => (await this.#firstSignal(names, options.timeoutMs))?.name);
     for (const taken of typeof name === "string" ? [name] : names) await this.#take(taken);
-    await this.#end(prefixed(PREFIX.ended, step));
     if (typeof name !== "string") throw new TimedOut(`none of the signals ${names.join(", ")} arrived in time`);
     return { name, value: valueOf(this.context.records.signals.get(name)!) };
   }
@@ -132,41 +127,6 @@ export class Waits {
     throw branches.reject(
       `the signal '${signal}' is used twice: round ${owner} has already taken it; ${SIGNAL_ADVICE}`,
     );
-  }
-
-  /** Only a signal that has never fitted is the sender's mistake. Otherwise, a deploy has changed its schema. */
-  async #receive(signal: Checkpoint, options: WaitOptions): Promise<unknown> {
-    const { branches, records, values, isCurrent } = this.context;
-    const record = prefixed(PREFIX.received, signal.name);
-    let value: unknown;
-    try {
-      value = await this.#decode(signal, options);
-    } catch (error) {
-      if (isCurrent && records.value(branches.scope.storedName(record))) {
-        throw values.unreadable(`the signal '${signal.name}'`, misfitText(error));
-      }
-      await this.#end(record);
-      throw error;
-    }
-    await this.#end(record, options.schema !== undefined);
-    return value;
-  }
-
-  /**
-   * Resolves when it is the turn of a wait that is over. A signal or a deadline does not say when the handler saw it, so the
-   * record `name` stores that position if other calls are under way. It also stores that a signal has fitted its schema.
-   */
-  async #end(name: string, hasFitted = false): Promise<void> {
-    const { branches, records, turns, isCurrent } = this.context;
-    if (!isCurrent) return;
-    const address = branches.scope.address(name);
-    if (!records.steps.has(address.name)) {
-      await turns.take(Infinity);
-      const isNeeded = hasFitted || branches.runningCount > 1;
-      if (!isNeeded || branches.halt || records.isFull(branches.runningCount)) return;
-      await records.write({ ...address, value: JSON.stringify(hasFitted) });
-    }
-    await turns.take(records.positionOf(address.name));
   }
 
   #decode(signal: Checkpoint, options: WaitOptions): unknown {

@@ -7,17 +7,16 @@ import type { Thrown } from "./error-rules.js";
 import { Gathers } from "./gathers.js";
 import { Loops } from "./loops.js";
 import { runOf } from "./scope.js";
-import { warnOfUnreached } from "./unreached.js";
 import { Waits } from "./waits.js";
 
 /**
  * The steps of one attempt, and the decision of how that attempt ends.
  *
  * Every attempt runs the handler from its first line. A step claims its name, and looks it up in the job's checkpoints
- * (`Records`). A stored outcome is returned or thrown. Otherwise the step runs, its outcome is stored, and only
+ * (`Records`). A stored outcome is returned or thrown at once. Otherwise the step runs, its outcome is stored, and only
  * then does the handler get it, decoded from the stored text. The first run and a replay therefore see the same thing,
  * and a crash repeats only the steps that were running. Steps are matched by name and not by position, so they can run
- * concurrently, and a deploy can add one. `Turns` hands out concurrent outcomes in the order in which they were stored.
+ * concurrently, and a deploy can add one.
  *
  * An outcome is a value or a `Reject`. Any other error is not replayed, so with strictness 0.6, no step may follow from
  * it. For example, `reserve` is stored, `charge` times out, and the handler catches that and calls `invoice`. That call
@@ -46,10 +45,7 @@ export class Workflow {
       once: (name: string, work: () => unknown, options = {}) => {
         this.#warnIfLate();
         const holdBack = () => context.awaits.holdBack(outcome);
-        const outcome: Promise<unknown> = context.branches.start(
-          () => effects.once(name, work, options, holdBack),
-          () => context.errors.noteRefusal?.(name),
-        );
+        const outcome: Promise<unknown> = context.branches.start(() => effects.once(name, work, options, holdBack));
         return context.awaits.watchStep(name, outcome);
       },
       save: (name, value, options = {}) => this.#start(name, () => effects.save(name, value, options)),
@@ -97,10 +93,7 @@ export class Workflow {
     branches.end();
     await branches.drain();
     await errors.end(thrown, original);
-    if (!branches.halt) {
-      if (this.context.leased.has_checkpoints) await warnOfUnreached(this.context, branches.outside);
-      return undefined;
-    }
+    if (!branches.halt) return undefined;
     item.signal.throwIfAborted();
     try {
       return (await this.#gathers.split()) ?? this.#waits.split();
@@ -114,13 +107,11 @@ export class Workflow {
   }
 
   #wait(name: unknown, call: () => Promise<unknown>): Promise<never> {
-    const { branches, awaits, errors } = this.context;
-    const outcome = branches.start(async () => {
+    return this.#start(name, async () => {
       const value = await call();
-      errors.tracker?.note("waited");
+      this.context.errors.tracker?.note("waited");
       return value;
     });
-    return awaits.watchWait(name, outcome);
   }
 
   /** If that step was to request the signal, the job would wait in vain. */

@@ -38,8 +38,7 @@ const isInternal = ({ type, name, value = '' }) =>
   type === 'step'
     ? name === 'querator:unreadable' ||
       name === 'querator:stray' ||
-      name === 'querator:nested' ||
-      /^querator:(fields|ended|received|raised):/.test(name) ||
+      name.startsWith('querator:fields:') ||
       (name.startsWith('deadline:') && isTime(value)) ||
       (name.startsWith('first:') && (value === 'null' || (value.startsWith('"') && name.includes(parsed(value)))))
     : type === 'taken' || type === 'parts' || (type === 'failed' && value === 'null');
