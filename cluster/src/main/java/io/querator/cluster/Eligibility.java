@@ -23,11 +23,24 @@ record Eligibility(
   /// Returns the nodes that may own partitions. This excludes nodes that are draining, are cut off
   /// from the databases, or have failed recently.
   SortedSet<NodeId> eligible() {
+    if (areAllWell()) {
+      return new TreeSet<>(members.keySet());
+    }
     List<Member> candidates =
         members.values().stream().filter(member -> !draining.test(member)).toList();
     List<Member> reaching = candidates.stream().filter(member -> !isCutOff(member)).toList();
     // If all candidates are cut off, they keep their partitions.
     return withoutTheWorst(reaching.isEmpty() ? candidates : reaching);
+  }
+
+  /// The usual case, which a replay of the Raft log meets with nearly every entry.
+  private boolean areAllWell() {
+    for (Member member : members.values()) {
+      if (!member.storageReachable() || draining.test(member) || isKeptOut(member.id())) {
+        return false;
+      }
+    }
+    return true;
   }
 
   /// Excludes the nodes that have failed recently, but at most half of the candidates, so that the

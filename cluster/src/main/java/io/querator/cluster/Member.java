@@ -46,12 +46,14 @@ public record Member(
 
   /// Whether the members are equal apart from `heardAt` and `leaseUntil`.
   boolean saysTheSameAs(Member other) {
-    return untimed().equals(other.untimed());
-  }
-
-  private Member untimed() {
-    return new Member(
-        id, incarnation, api, peer, storageReachable, storageSince, featureLevel, version, 0, 0);
+    return id.equals(other.id)
+        && incarnation.equals(other.incarnation)
+        && api.equals(other.api)
+        && peer.equals(other.peer)
+        && storageReachable == other.storageReachable
+        && storageSince == other.storageSince
+        && featureLevel == other.featureLevel
+        && version.equals(other.version);
   }
 
   static Member of(Renewal renewal, long now, long until) {

@@ -24,6 +24,7 @@ import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.UUID;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /// The state machine that assigns partitions to nodes. Every seed node has a replica.
@@ -140,8 +141,11 @@ public final class OwnershipTable {
     Set<PartitionKey> served = new HashSet<>();
     tick.renewals().forEach(renewal -> renew(renewal, until, served));
     notWaiting(served);
-    List<Member> dead = members.values().stream().filter(m -> m.leaseUntil() <= now).toList();
-    dead.forEach(member -> fail(member.id(), member.incarnation(), Cause.SILENT));
+    for (Member member : new ArrayList<>(members.values())) {
+      if (member.leaseUntil() <= now) {
+        fail(member.id(), member.incarnation(), Cause.SILENT);
+      }
+    }
     failures.values().removeIf(failure -> failure.isForgotten(now));
     // Forget draining nodes that have not come back.
     draining.keySet().removeIf(node -> !members.containsKey(node) && !failures.containsKey(node));
@@ -155,9 +159,18 @@ public final class OwnershipTable {
   private boolean renewsAll(Tick tick) {
     Set<UUID> renewed = new HashSet<>();
     tick.renewals().forEach(renewal -> renewed.add(renewal.incarnation()));
-    return members.values().stream()
-        .allMatch(
-            one -> renewed.contains(one.incarnation()) && one.endsWithin(now, tick.leaseMillis()));
+    return allMembers(
+        one -> renewed.contains(one.incarnation()) && one.endsWithin(now, tick.leaseMillis()));
+  }
+
+  /// Uses no stream, because a start may replay 100,000 ticks before the JVM is warm.
+  private boolean allMembers(Predicate<Member> condition) {
+    for (Member member : members.values()) {
+      if (!condition.test(member)) {
+        return false;
+      }
+    }
+    return true;
   }
 
   private boolean isLate(Ownership partition) {
@@ -439,7 +452,7 @@ public final class OwnershipTable {
     return generation > 0
         && serving == partitions.size()
         && failures.isEmpty()
-        && members.values().stream().allMatch(this::isCalm);
+        && allMembers(this::isCalm);
   }
 
   private boolean isCalm(Member member) {

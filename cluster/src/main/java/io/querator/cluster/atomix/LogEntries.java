@@ -5,6 +5,7 @@ import com.esotericsoftware.kryo.KryoException;
 import com.esotericsoftware.kryo.Serializer;
 import com.esotericsoftware.kryo.io.Input;
 import com.esotericsoftware.kryo.io.Output;
+import io.atomix.primitive.operation.PrimitiveOperation;
 import io.atomix.protocols.raft.partition.impl.RaftNamespaces;
 import io.atomix.protocols.raft.storage.log.entry.CloseSessionEntry;
 import io.atomix.protocols.raft.storage.log.entry.CommandEntry;
@@ -15,6 +16,8 @@ import io.atomix.protocols.raft.storage.log.entry.MetadataEntry;
 import io.atomix.protocols.raft.storage.log.entry.OpenSessionEntry;
 import io.atomix.protocols.raft.storage.log.entry.QueryEntry;
 import io.atomix.utils.serializer.Namespace;
+import java.util.Arrays;
+import java.util.HexFormat;
 import java.util.List;
 import java.util.function.IntPredicate;
 
@@ -37,6 +40,10 @@ final class LogEntries extends Serializer<Object> {
 
   /// The marker, which is written where the next entry's length will be.
   private static final int END = 0;
+
+  /// How Kryo begins a [CommandEntry] of [OwnershipService#APPLY], up to the length of its value.
+  private static final byte[] APPLY =
+      HexFormat.of().parseHex("e20401e304010301" + "6170706cf9" + "010101");
 
   private final Class<?> kind;
   private final IntPredicate endsFile;
@@ -72,7 +79,32 @@ final class LogEntries extends Serializer<Object> {
 
   @Override
   public Object read(Kryo kryo, Input log, Class<Object> type) {
-    return plain(kryo).read(kryo, log, type);
+    return kind == CommandEntry.class && skip(log, APPLY)
+        ? readApply(log)
+        : plain(kryo).read(kryo, log, type);
+  }
+
+  /// Skips `expected` if the input continues with it.
+  private static boolean skip(Input log, byte[] expected) {
+    int start = log.position();
+    if (log.limit() - start >= expected.length
+        && Arrays.equals(log.readBytes(expected.length), expected)) {
+      return true;
+    }
+    log.setPosition(start);
+    return false;
+  }
+
+  /// Reads the rest of a command without reflection, because a start reads each entry three times.
+  /// Kryo writes the fields in alphabetical order.
+  private static CommandEntry readApply(Input log) {
+    byte[] value = log.readBytes(log.readVarInt(true) - 1);
+    long sequence = log.readVarLong(false);
+    long session = log.readVarLong(false);
+    long term = log.readVarLong(false);
+    long timestamp = log.readVarLong(false);
+    return new CommandEntry(
+        term, timestamp, session, sequence, new PrimitiveOperation(OwnershipService.APPLY, value));
   }
 
   /// Returns the default serializer. Each Kryo instance needs its own, which is cached because it

@@ -2,15 +2,18 @@ package io.querator.cluster.atomix;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.atomix.primitive.operation.OperationId;
 import io.atomix.primitive.operation.PrimitiveOperation;
 import io.atomix.protocols.raft.partition.impl.RaftNamespaces;
 import io.atomix.protocols.raft.storage.log.RaftLog;
 import io.atomix.protocols.raft.storage.log.entry.CommandEntry;
 import io.atomix.storage.StorageLevel;
 import io.atomix.utils.serializer.Namespace;
+import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Random;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -50,6 +53,28 @@ class LogEntriesTest {
     }
     try (RaftLog log = open(directory, LogEntries.namespace(_ -> false))) {
       assertThat(terms(log)).containsExactly(1L, 3L);
+    }
+  }
+
+  @Test
+  void readsEachFieldOfACommandAsAtomixWroteIt() {
+    Namespace entries = LogEntries.namespace(_ -> false);
+    for (OperationId id : List.of(OwnershipService.APPLY, OperationId.command("other"))) {
+      for (int bytes : List.of(0, 1, 127, 128, 100_000)) {
+        byte[] value = new byte[bytes];
+        new Random(bytes).nextBytes(value);
+        var written =
+            new CommandEntry(
+                3, 1_800_000_000_000L, Long.MAX_VALUE, bytes, new PrimitiveOperation(id, value));
+
+        CommandEntry read =
+            entries.deserialize(ByteBuffer.wrap(RaftNamespaces.RAFT_STORAGE.serialize(written)));
+
+        assertThat(read).usingRecursiveComparison().isEqualTo(written);
+        if (id.equals(OwnershipService.APPLY)) {
+          assertThat(read.operation().id()).as("read without reflection").isSameAs(id);
+        }
+      }
     }
   }
 
