@@ -98,7 +98,12 @@ final class MonitoringIT {
     assertThat(SELECTOR.matcher(query).results())
         .isNotEmpty()
         .allSatisfy(selector -> {
-          List<String> labels = labels(query, selector.group(2));
+          // The right side of "ignoring (label)" need not have that label.
+          String before = query.substring(0, selector.start()).strip();
+          List<String> labels =
+              labels(query, selector.group(2)).stream()
+                  .filter(label -> !before.endsWith("ignoring (" + label.replace("=", ")")))
+                  .toList();
           assertThat(
                   samples
                       .lines()
