@@ -72,7 +72,7 @@ final class FailoverTrial {
       if (nodes.contains(leaders.getFirst()) && leaders.stream().distinct().count() == 1) {
         return Optional.of(leaders.getFirst());
       }
-      Thread.sleep(POLL);
+      Thread.sleep(POLL); // Nodes do not announce a new leader, so they must be polled.
     }
     return Optional.empty();
   }

@@ -143,6 +143,7 @@ public final class LastingFaults {
             cluster.kill(node);
           }
           startTogether(lost);
+          // The plan says how long the other seeds stay down.
           Thread.sleep(step.lastsMillis());
           startTogether(kept);
         });
@@ -227,6 +228,7 @@ public final class LastingFaults {
   }
 
   private void awaitDiagnoses() throws IOException, InterruptedException {
+    // The rules expect a diagnosis only of a fault that has lasted this long.
     Thread.sleep(Diagnosis.BROKEN_FOR);
     examiner.examineEachNode();
   }

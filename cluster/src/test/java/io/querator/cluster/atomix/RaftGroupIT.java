@@ -109,7 +109,7 @@ class RaftGroupIT {
             link(node),
             _ -> {
               if (frozen.contains(node)) {
-                Sleep.forDuration(PATIENCE);
+                Sleep.forDuration(PATIENCE); // This is the hang under test.
               }
             },
             () -> {});

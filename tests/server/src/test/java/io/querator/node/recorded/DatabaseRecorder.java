@@ -54,6 +54,7 @@ final class DatabaseRecorder {
       }
       exchanges = EarlierQueues.fill(api);
       if (release.hasFullRaftLog(kind)) {
+        // Only time without calls gives the log its idle ticks.
         Thread.sleep(RecordedRaftLog.IDLE);
       }
     } finally {
