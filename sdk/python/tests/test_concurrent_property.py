@@ -8,8 +8,7 @@ import logging
 import os
 import random
 import sys
-from functools import partial
-from itertools import count
+from itertools import chain, count
 
 import pytest
 
@@ -19,8 +18,8 @@ from querator.testing import Simulation
 
 SEED = int(os.environ.get("SEED", 0))
 PROGRAMS = int(os.environ.get("PROGRAMS", 6))
-WAITS = ["pause", "signal", "timeout"]
-LEAVES = ["step", "step", "step", "numbered", "nested", "reject", "attempts", *WAITS]
+WAITS = ["pause", "reminder", "signal", "timeout"]
+LEAVES = ["step", "step", "step", "numbered", "nested", "reject", "attempts", "raise", *WAITS]
 FORKS = ["gather", "settled"] + ["group"] * (sys.version_info >= (3, 11))
 
 
@@ -34,19 +33,26 @@ def generate(rng, names, depth=0):
     return rng.choice(FORKS if forks else LEAVES), f"n{next(names)}", rng.randrange(12), branches
 
 
-def can_wait(kind, _name, _delay, branches):
-    """Whether the statement's last outcome can be that of a wait."""
-    return kind in WAITS or any(can_wait(*each[-1]) for each in branches)
+def signals_of(kind, name, delay, branches):
+    """The waits that get a signal. Some of those with a time limit get none."""
+    if kind == "signal" or (kind in WAITS and delay % 3 == 0):
+        yield name
+    for each in chain(*branches):
+        yield from signals_of(*each)
+
+
+def may_interrupt(kind, _name, _delay, branches):
+    """A task group cancels its running steps if the handler's own code raises, which is refused."""
+    statements = list(chain(*branches))
+    raises = kind == "group" and any(each[0] == "raise" for each in statements)
+    return raises or any(may_interrupt(*each) for each in statements)
 
 
 class Attempt:
-    """Each effect names the outcomes of all steps that the handler had seen, in that order.
+    """Each effect names the outcomes of all steps and waits that the handler had seen, in that order."""
 
-    Between a wait and its next step, a branch uses no shared variable, because a wait's place is not stored.
-    """
-
-    def __init__(self, item, effects, signals, crash_at):
-        self.item, self.effects, self.signals, self.crash_at = item, effects, signals, crash_at
+    def __init__(self, item, effects, send_signal, crash_at):
+        self.item, self.effects, self.send_signal, self.crash_at = item, effects, send_signal, crash_at
         self.seen, self.calls, self.tasks, self.numbers, self.has_crashed = [], [], [], count(), False
 
     async def run(self, program):
@@ -56,88 +62,105 @@ class Attempt:
             await asyncio.gather(*tasks, return_exceptions=True)
         await self.step("end", 0)
 
-    async def step(self, name, delay, end=lambda: asyncio.sleep(0), has_waited=False, **options):
+    async def watch(self, name, outcome):
+        try:
+            value = await outcome
+        except Reject:
+            self.seen.append(f"no {name}")
+            raise
+        self.seen.append(f"{name}={value}")
+
+    async def step(self, name, delay, end=lambda: asyncio.sleep(0), **options):
         async def work():
             for _ in range(delay * self.item.attempts % 12 * 5):
                 await asyncio.sleep(0)
+            if delay % 4 == 0:
+                self.send_signal(-1)
             self.has_crashed |= len(self.effects) == self.crash_at
             self.effects.append(effect)
             if self.has_crashed and not options:  # After the crash, this attempt stores no other step.
                 raise RuntimeError("crashed")
             await end()
 
-        self.calls.append(effect := name if has_waited else f"{name} after {','.join(self.seen)}")
-        await self.item.once_async(name, work, **options)
-        self.seen.append(name)
+        self.calls.append(effect := f"{name} after {','.join(self.seen)}")
+        await self.watch(name, self.item.once_async(name, work, **options))
 
-    async def block(self, statements, has_waited=False):
+    async def block(self, statements):
         for each in statements:
-            await self.statement(*each, has_waited)
-            has_waited = can_wait(*each)
+            await self.statement(*each)
 
-    async def statement(self, kind, name, delay, branches, has_waited):
+    async def statement(self, kind, name, delay, branches):
         async def fail():
             raise Reject(name) if kind == "reject" else RuntimeError(name)
 
-        step = partial(self.step, has_waited=has_waited)
+        item, seconds = self.item, delay // 2
         match kind:
             case "step":
-                await step(name, delay)
+                await self.step(name, delay)
             case "numbered":
-                await step(name if has_waited else f"upload-{next(self.numbers)}", delay)
+                await self.step(f"upload-{next(self.numbers)}", delay)
             case "nested":
-                await step(name, delay, lambda: self.item.once_async(f"{name}-inner", int))
+                await self.step(name, delay, lambda: item.once_async(f"{name}-inner", int))
             case "reject":
-                await step(name, delay, fail)
+                await self.step(name, delay, fail)
             case "attempts":
-                await step(name, delay, fail, attempts=2)
+                await self.step(name, delay, fail, attempts=2)
+            case "raise":
+                raise Reject(name)
             case "pause":
-                await self.item.pause_async(name, delay)
+                await self.watch(name, item.pause_async(name, seconds))
+            case "reminder":
+                await self.watch(name, item.pause_async(name, seconds, signal=name))
             case "signal":
-                self.signals.setdefault(name, False)
-                item = self.item
-                await (item.wait_for_async(name) if delay % 2 else item.wait_for_any_async([name, "never"]))
+                wait = item.wait_for_async(name) if delay % 2 else item.wait_for_any_async([name, "never"])
+                await self.watch(name, wait)
             case "timeout":
-                await self.item.wait_for_async(name, delay, None)
+                await self.watch(name, item.wait_for_async(name, seconds, "late" if delay % 2 else ...))
             case _:
                 try:
-                    await self.fork(kind, branches, has_waited)
-                except Exception as error:
-                    if not all(isinstance(each, Reject) for each in leaves_of(error)):
+                    await self.fork(kind, branches)
+                except BaseException as error:  # This stands for `except* Reject`, which needs Python 3.11.
+                    if not (rejections := [each for each in leaves_of(error) if isinstance(each, Reject)]):
                         raise
-                    self.seen += [f"no {each}" for each in leaves_of(error)]
+                    self.seen += [f"caught {each}" for each in rejections]
                     await self.step(f"{name}-undo", delay)
 
-    async def fork(self, kind, branches, has_waited):
+    async def fork(self, kind, branches):
         if kind == "group":
             async with asyncio.TaskGroup() as group:
                 for each in branches:
-                    group.create_task(self.block(each, has_waited))
+                    group.create_task(self.block(each))
         else:
-            self.tasks += (tasks := [asyncio.create_task(self.block(each, has_waited)) for each in branches])
+            self.tasks += (tasks := [asyncio.create_task(self.block(each)) for each in branches])
             await asyncio.gather(*tasks, return_exceptions=kind == "settled")
 
 
 def check(seed, crash_at=None, **options):
-    """Returns the number of effects."""
+    """Returns the number of effects, or 0 after a refusal. Signals arrive during steps and during waits."""
 
     async def handle(item):
-        attempts.append(Attempt(item, effects, signals, crash_at))
+        attempts.append(Attempt(item, effects, send_signal, crash_at))
         await attempts[-1].run(program)
 
-    program, attempts, effects, signals = generate(random.Random(seed), count()), [], [], {}
+    def send_signal(index):
+        if unsent:
+            client.signal("jobs", job.id, unsent.pop(index), "sent")
+
+    program, attempts, effects = generate(random.Random(seed), count()), [], []
+    unsent = list(signals_of(*program))
     simulation = Simulation(Worker("jobs", handle, strict="0.6"), **options)
     client = simulation.client
-    client.put_queue("jobs", keep=600, max_attempts=100, retry_delay=0.001)
+    client.put_queue("jobs", keep=600, max_attempts=4, retry_delay=0.001)
     job = client.produce("jobs", 0)
     for _ in range(100):
-        simulation.run(5)
+        simulation.run(2)
         if client.find("jobs", job.id).status in ("completed", "dead"):
             break
-        if unsent := [name for name, is_sent in signals.items() if not is_sent]:
-            signals[unsent[0]] = True
-            client.signal("jobs", job.id, unsent[0], None)
+        send_signal(0)
     found, message = client.find("jobs", job.id), f"SEED={seed} PROGRAMS=1 {crash_at=} {options}"
+    errors = f"{found.error} {[each.item.error for each in attempts]}"
+    if found.status == "dead" and may_interrupt(*program) and "was interrupted by" in errors:
+        return 0
     assert found.status == "completed", f"{message}: {found.error}"
     assert set(effects) == set(attempts[-1].calls), message
     return len(effects)
@@ -157,7 +180,3 @@ def test_a_crash_in_any_step_does_not_change_the_effects(seed):
 @pytest.mark.parametrize("seed", range(SEED, SEED + 4 * PROGRAMS))
 def test_a_crash_after_each_write_does_not_change_the_effects(seed):
     check(seed, crash_after_steps=True)
-
-
-def test_a_task_groups_rejection_does_not_count_beside_the_error_of_a_step():
-    check(38, crash_at=16)

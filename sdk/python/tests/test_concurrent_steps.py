@@ -135,6 +135,27 @@ def test_a_branch_that_raises_does_not_interrupt_the_stored_steps_of_a_replay(fo
     assert effects == ["book", "undo"]
 
 
+@task_groups
+def test_a_rejection_does_not_count_beside_the_error_of_a_step(fork):
+    async def handle(item):
+        async def book():
+            await item.once_async("room", int)
+            await item.once_async("breakfast", int)
+
+        stock = item.once_async("stock", lambda: refuse("none"))
+        charge = item.once_async("charge", effects.step("charge", OSError()))
+        if fork == "gather":
+            await asyncio.gather(stock, book(), charge, return_exceptions=True)
+        else:
+            async with asyncio.TaskGroup() as group:
+                for each in stock, book(), charge:
+                    group.create_task(each)
+
+    effects = Effects()
+    simulated(handle, worker_options=STRICT).run(None)
+    assert effects == ["charge", "charge"]
+
+
 def test_nothing_waits_for_a_stored_step_that_a_deploy_has_removed():
     async def handle(item):
         await asyncio.gather(*(item.once_async(name, effects.step(name)) for name in names))
@@ -229,11 +250,12 @@ def test_a_signal_that_arrives_during_a_step_does_not_overtake_the_stored_steps(
 
 
 @pytest.mark.parametrize("world", ["node"], indirect=True)
-def test_a_job_stores_only_its_own_steps_so_a_rejected_one_can_run_again(world):
+def test_a_wait_stores_nothing_until_the_next_step_so_a_rejected_step_can_run_again(world):
     async def handle(item):
         charge = item.once_async("charge", effects.step("charge", Reject("declined")))
         approval = item.wait_for_async("approval", returns=bool)
-        for outcome in await asyncio.gather(charge, approval, return_exceptions=True):
+        review = item.wait_for_async("review")
+        for outcome in await asyncio.gather(charge, approval, review, return_exceptions=True):
             if isinstance(outcome, BaseException):
                 raise outcome
         await item.once_async("ship", lambda: item.once_async("label", int))
@@ -242,9 +264,11 @@ def test_a_job_stores_only_its_own_steps_so_a_rejected_one_can_run_again(world):
     job = world(handle, **STRICT)
     job.reaches("waiting_for_signal")
     job.signal("approval", True)
+    job.signal("review", True)
     job.reaches("dead")
     job.redrive(ids=[job.id], rerun_step="charge")
     until(lambda: job.client.find(job.queue, job.id).status == "completed")
     records = job.client.call("queue.checkpoints", {"queue_name": job.queue, "id": job.id})["items"]
     names = [each["name"] for each in records]
-    assert names == ["approval", "querator:attempts:charge", "charge", "querator:accepted", "label", "ship"]
+    own = [each for each in names if each not in ("querator:accepted", "querator:places")]
+    assert own == ["approval", "review", "querator:attempts:charge", "charge", "label", "ship"]

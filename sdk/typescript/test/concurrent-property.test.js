@@ -7,8 +7,8 @@ import { FakeQueue } from "querator/testing";
 
 const SEED = Number(process.env.SEED ?? 1);
 const PROGRAMS = Number(process.env.PROGRAMS ?? 6);
-const WAITS = ["pause", "signal", "timeout"];
-const LEAVES = ["step", "step", "step", "numbered", "nested", "reject", "attempts", ...WAITS];
+const WAITS = ["pause", "reminder", "signal", "timeout"];
+const LEAVES = ["step", "step", "step", "numbered", "nested", "reject", "attempts", "throw", ...WAITS];
 const FORKS = ["all", "allSettled"];
 
 /** A statement has a kind, a unique name, a delay, and the branches that it runs concurrently. */
@@ -27,83 +27,97 @@ function generate(seed) {
   return statement(0);
 }
 
-/** Whether the statement's last outcome can be that of a wait. */
-const canWait = ({ kind, branches }) => WAITS.includes(kind) || branches.some((branch) => canWait(branch.at(-1)));
+/** The waits that get a signal. Some of those with a time limit get none. */
+function signalsOf({ kind, name, delay, branches }) {
+  const isSent = kind === "signal" || (WAITS.includes(kind) && delay % 3 === 0);
+  return isSent ? [name] : branches.flat().flatMap(signalsOf);
+}
 
 /**
- * Each effect names the outcomes of all steps that the handler had seen, so it changes with any change of their order. Between a
- * wait and its next step, a branch uses no shared variable, because the place of a wait is not stored. `calls` has
- * the effects that the latest attempt has asked for. In the attempt with the effect number `crashAt`, no later step is stored.
+ * Each effect names the outcomes of all steps and waits that the handler had seen, so it changes with any change of their
+ * order. `calls` has the effects that the latest attempt has asked for. In the attempt with the effect number `crashAt`, no
+ * later step is stored. A signal arrives while a step runs, or while the job waits.
  */
 async function run(program, { crashAt, ...options }) {
-  const [effects, signals, fake] = [[], new Set(), new FakeQueue()];
+  const [effects, unsent, fake] = [[], signalsOf(program), new FakeQueue()];
+  await fake.client.putQueue("q", { keepMs: 60_000, maxAttempts: 100, retryDelayMs: 1 });
+  const { id } = await fake.client.produce("q", null);
+  const send = (name) => name && fake.client.signal("q", id, name, "sent");
   let calls;
   const handler = async (item) => {
     const [seen, started] = [[], []];
     let [number, hasCrashed] = [0, false];
     calls = [];
-    const step = (name, { delay, hasWaited }, end = () => name, stepOptions = {}) => {
-      const effect = hasWaited ? name : `${name} after ${seen}`;
+    const watch = (name, outcome) =>
+      outcome.then(
+        (value) => seen.push(`${name}=${value}`),
+        (error) => {
+          seen.push(`no ${name}`);
+          throw error;
+        },
+      );
+    const step = (name, delay, end = () => delay, stepOptions = {}) => {
+      const effect = `${name} after ${seen}`;
       calls.push(effect);
       const work = async () => {
         for (let turn = 0; turn < (delay * item.attempts) % 12; turn++) await nextTurn();
+        if (delay % 4 === 0) await send(unsent.pop());
         hasCrashed ||= effects.length === crashAt;
         effects.push(effect);
         if (hasCrashed && !stepOptions.attempts) throw new Error("crashed");
         return end();
       };
-      return item.once(name, work, stepOptions).finally(() => seen.push(name));
+      return watch(name, item.once(name, work, stepOptions));
     };
-    const block = async (statements, hasWaited) => {
-      for (const each of statements) {
-        await statement({ ...each, hasWaited });
-        hasWaited = canWait(each);
-      }
+    const block = async (statements) => {
+      for (const each of statements) await statement(each);
     };
-    const statement = async (each) => {
-      const { kind, name, delay, branches, hasWaited } = each;
+    const statement = async ({ kind, name, delay, branches }) => {
+      const ms = 1000 * (delay >> 1);
       switch (kind) {
         case "step":
-          return step(name, each);
+          return step(name, delay);
         case "numbered":
-          return step(hasWaited ? name : `upload-${number++}`, each, () => name);
+          return step(`upload-${number++}`, delay);
         case "nested":
-          return step(name, each, () => item.once(`${name}-inner`, () => name));
+          return step(name, delay, () => item.once(`${name}-inner`, () => delay));
         case "reject":
-          return step(name, each, () => Promise.reject(new Reject(name)));
+          return step(name, delay, () => Promise.reject(new Reject(name)));
         case "attempts":
-          return step(name, each, () => Promise.reject(new Error(name)), { attempts: 2 });
+          return step(name, delay, () => Promise.reject(new Error(name)), { attempts: 2 });
+        case "throw":
+          throw new Reject(name);
         case "pause":
-          return item.pause(name, 1000 * delay).then(() => name);
+          return watch(name, item.pause(name, ms));
+        case "reminder":
+          return watch(name, item.pause(name, ms, { signal: name }));
         case "signal":
-          signals.add(name);
-          return delay % 2 ? item.waitFor(name) : item.waitForAny([name, "never"]).then(({ value }) => value);
+          return watch(name, delay % 2 ? item.waitFor(name) : item.waitForAny([name, "never"]));
         case "timeout":
-          return item.waitFor(name, { timeoutMs: 1000 * delay, default: name });
+          return watch(name, item.waitFor(name, { timeoutMs: ms, ...(delay % 2 && { default: "late" }) }));
       }
-      const running = branches.map((branch) => block(branch, hasWaited));
+      const running = branches.map(block);
       started.push(...running);
       try {
-        return (await Promise[kind](running)).map((outcome) => outcome?.status).join("+");
+        await Promise[kind](running);
       } catch (error) {
         if (!(error instanceof Reject)) throw error;
-        return step(`${name}-undo-${error.message}`, { delay });
+        await step(`${name}-undo-${error.message}`, delay);
       }
     };
     await block([program]);
     // After a rejection, `Promise.all` leaves its other branches running.
     while (started.length > 0) await Promise.allSettled(started.splice(0));
-    await step("end", program);
+    await step("end", program.delay);
   };
   const worker = new Worker("q", handler, { strict: "0.6" });
-  await fake.client.putQueue("q", { keepMs: 1000, maxAttempts: 100, retryDelayMs: 1 });
-  const { id } = await fake.client.produce("q", null);
-  await fake.run(worker, { ...options, forMs: 5000 });
-  if (signals.size === 0) await fake.run(worker, options);
-  for (const name of signals) {
-    await fake.client.signal("q", id, name, name);
-    await fake.run(worker, options);
+  const waits = async () => !["completed", "dead"].includes((await fake.client.status("q", id)).state);
+  await fake.run(worker, { ...options, forMs: 2000 });
+  while (unsent.length > 0 && (await waits())) {
+    await send(unsent.shift());
+    await fake.run(worker, { ...options, forMs: 2000 });
   }
+  await fake.run(worker, options);
   const { state, error } = await fake.client.status("q", id);
   return {
     ending: `${state} ${error ?? ""}`.trim(),

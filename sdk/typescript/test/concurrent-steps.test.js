@@ -115,23 +115,26 @@ strictTest("a signal that arrives during a step does not overtake the stored ste
 });
 
 taskTest(
-  "a job stores only its own steps, so a rejected one can run again",
+  "a wait stores nothing until the next step, so a rejected step can run again",
   async (world) => {
     let isFixed = false;
     const { job } = await begin(world, async (item, step) => {
       const charge = step("charge", () => isFixed || Promise.reject(new Reject("declined")));
-      const outcomes = await Promise.allSettled([charge, item.waitFor("approval", { schema: z.boolean() })]);
+      const waits = [item.waitFor("approval", { schema: z.boolean() }), item.waitFor("review")];
+      const outcomes = await Promise.allSettled([charge, ...waits]);
       for (const { reason } of outcomes) if (reason) throw reason;
       await step("ship", () => step("label"));
     });
     await world.reaches(job, "waiting_for_signal");
     await job.signal("approval", true);
+    await job.signal("review", true);
     await world.reaches(job, "dead");
     isFixed = true;
     await redrive(world.client, world.deadQueue, { ids: [job.id], rerunStep: "charge" });
     await world.result(job);
     const names = (await world.client.checkpoints(job.queue, job.id)).map(({ name }) => name);
-    assert.deepEqual(names, ["approval", "querator:attempts:charge", "charge", "querator:accepted", "label", "ship"]);
+    const own = names.filter((name) => !["querator:accepted", "querator:places"].includes(name));
+    assert.deepEqual(own, ["approval", "review", "querator:attempts:charge", "charge", "label", "ship"]);
   },
   strict,
 );

@@ -10,8 +10,9 @@ from contextlib import suppress
 from dataclasses import dataclass
 from typing import Any
 
-from ._attempt import Attempt
 from ._items import Item
+from ._journal import prefixed
+from ._places import note_place, place_of
 from ._step_call import RunningStep, StepCall, in_step
 from ._step_errors import StepErrors
 from ._turns import Turns
@@ -75,7 +76,7 @@ class AsyncCalls:
             if is_fatal and not item.cancelled:
                 with suppress(asyncio.CancelledError):  # The call already has its outcome.
                     if call.turns and not (outer or call.attempt.is_failing):
-                        await _hold_rejection(call.attempt, call.turns)
+                        await _hold_rejection(call, call.turns, pending)
                     else:
                         await call.attempt.let_others_proceed(outer)
                     if not isinstance(error, Exception):  # The task with the step's error raises first.
@@ -109,12 +110,17 @@ class AsyncCalls:
                 )
 
 
-async def _hold_rejection(attempt: Attempt, turns: Turns) -> None:
+async def _hold_rejection(call: StepCall, turns: Turns, pending: _Pending) -> None:
     """Returns when the other tasks are idle, and the earlier rejections have reached their task groups."""
-    with turns.holding() as own:
-        await attempt.let_others_proceed()
-        while next(iter(turns.holds)) is not own:
-            await attempt.let_others_proceed()
+    name = prefixed("querator:held-wait:" if pending.is_wait else "querator:held:", pending.name)
+    with turns.holding(place := place_of(call, name)) as own:
+        try:
+            await call.attempt.let_others_proceed()
+            while next(iter(turns.holds)) is not own:
+                await call.attempt.let_others_proceed()
+        finally:
+            if not place:
+                note_place(call, turns, name)
 
 
 def _is_unread(task: asyncio.Task[Any]) -> bool:

@@ -11,6 +11,7 @@ from ._durations import Duration
 from ._journal import FRESH, LOOP_PREFIX, ROUND_PREFIX, Json, prefixed, require_name
 from ._outputs import Gather
 from ._payloads import to_json
+from ._places import store_places
 from ._policy import require_retired
 from ._step_call import StepCall, resolved
 from ._step_values import Codec, fits_node, parameter_type, value_type
@@ -58,6 +59,7 @@ async def gather(
     with repeatable(call):
         call.journal.rule.replay(call, name)
         if not (kept or call.stored(name) or call.attempt.gather == stored_name):
+            await store_places(call)
             await suspend(
                 call, Gather(parts, timeout=timeout, require_success=require_success, name=stored_name)
             )

@@ -7,6 +7,7 @@ other points need no replay of their own, because a step returns the same whethe
 """
 
 import asyncio
+import json
 import math
 import threading
 import time
@@ -16,7 +17,7 @@ from typing import Any
 
 from ._fake_checkpoints import answered
 from ._items import Item
-from ._journal import ACCEPTED, LOOP_PREFIX, ROUND_PREFIX, UNREACHED, UNREADABLE, Json, Key
+from ._journal import ACCEPTED, LOOP_PREFIX, PLACES, ROUND_PREFIX, UNREACHED, UNREADABLE, Json, Key
 from ._step_call import StepCall, in_step
 from ._verdicts import Verdict
 
@@ -62,7 +63,11 @@ class History:
         name = request["name"]
         if name in (UNREADABLE, UNREACHED, ACCEPTED):
             return
-        if "querator:failed:" in name:
+        if name == PLACES:  # A job drops the places of its finished rounds.
+            earlier = json.loads(self.outcomes.get((name, False), {}).get("value", "[]"))
+            places = dict(earlier + json.loads(stored["value"]))
+            stored = {**stored, "value": json.dumps(list(places.items()))}
+        elif "querator:failed:" in name:
             start = self._calls_before_error.setdefault(name, len(self.calls))
             if stored["value"] == "null":
                 self.optional.update(list(self.calls)[start:])

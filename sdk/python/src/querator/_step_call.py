@@ -326,7 +326,7 @@ class StepCall:
         if not self.turns:
             return
         is_replayed = position < self.journal.trail.length
-        if is_replayed or not (self._has_waited and self.turns.skip(position)):
+        if is_replayed or not (self._has_waited and self.turns.may_skip()):
             self.turns.replayed += is_replayed
             try:
                 await self.turns.of_step(position)
@@ -338,6 +338,7 @@ class StepCall:
                 _cancel_again(cancel)
             finally:
                 self.turns.replayed -= is_replayed
+        self.turns.latest_step = max(self.turns.latest_step, (position, stored["name"]))
         if stored.get("rejected"):
             self.turns.note_rejection(Moment(time_of(stored), position))
 

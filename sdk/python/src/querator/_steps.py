@@ -30,6 +30,7 @@ from ._arrival import UNDECLARED
 from ._error_rule import Rejected
 from ._journal import Json, require_name
 from ._log import warn_of
+from ._places import store_places
 from ._policy import require_retired
 from ._step_call import RunningStep, StepCall
 from ._step_values import Codec, value_type
@@ -138,6 +139,8 @@ async def run_step(
         with _room_for(call, name):
             if call.journal.unrecorded_signals:
                 await record_accepted(call)
+            if call.turns and call.turns.has_new_places:
+                await store_places(call)
             if call.turns and call.turns.replayed:  # A branch with stored steps must not fall behind.
                 await call.turns.of_step(math.inf)
                 call.item.raise_if_cancelled()

@@ -1,7 +1,6 @@
 """The steps that earlier attempts have stored, and which of them the handler has reached in this one."""
 
 import re
-from collections.abc import Iterator
 from typing import Any, NamedTuple
 
 from ._durations import parse_time
@@ -50,9 +49,5 @@ class Trail:
 
     def left_behind(self) -> list[EarlierStep]:
         """The unreached steps that cannot be inside another step."""
-        return list(self.between(self._skipped_to, self.length)) if self._unreached else []
-
-    def between(self, after: int, before: float) -> Iterator[EarlierStep]:
-        """The unreached steps between two positions, in their order."""
-        positions = range(after + 1, int(min(before, self.length)))
-        return filter(None, map(self._unreached.get, positions))
+        positions = range(self._skipped_to + 1, self.length) if self._unreached else ()
+        return list(filter(None, map(self._unreached.get, positions)))

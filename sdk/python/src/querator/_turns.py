@@ -1,10 +1,9 @@
-"""Hands out the outcomes of async steps and waits, so that steps finish in the same order in every attempt.
+"""Hands out the outcomes of async steps and waits, so that they finish in the same order in every attempt.
 
 After each outcome, the handler's tasks run up to their next calls. Of the steps that they have requested, the
 earliest stored comes next. Nothing waits for a step that nobody has requested.
 
-No record says when the handler saw the end of a wait. A wait therefore ends after the stored steps, unless
-the replay is about to pass a step that the handler has not called, and that may follow from the wait.
+A wait ends at its stored place. Without one, it ends after the outcomes of earlier attempts.
 """
 
 import asyncio
@@ -13,15 +12,13 @@ import heapq
 import math
 from collections.abc import Iterator
 from contextlib import contextmanager
-from itertools import count, takewhile
+from itertools import count
 from typing import Any, NamedTuple
 
-from ._trail import EarlierStep, Trail, time_of
+from ._trail import Trail
 
 # Each level of `asyncio.gather` or of a task group takes a few turns of the event loop between two steps.
 IDLE_TURNS = 20
-_CLOCK_SKEW_SECONDS = 1
-"""A pause ends by a worker's clock, but a record has the time of a node."""
 
 
 class Moment(NamedTuple):
@@ -30,8 +27,12 @@ class Moment(NamedTuple):
     time: float
     position: int
 
-    def may_precede(self, step: EarlierStep) -> bool:
-        return self.position < step.position and self.time < time_of(step.record) + _CLOCK_SKEW_SECONDS
+
+class Place(NamedTuple):
+    """A wait ends after the step at the position `after`, and after the waits with a lower `rank`."""
+
+    rank: float
+    after: int
 
 
 class Turns:
@@ -44,17 +45,20 @@ class Turns:
         """Whether an outcome is about to be handed out, or the tasks may still be reacting to one."""
         self.ended_waits: set[asyncio.Task[Any] | None] = set()
         """The tasks whose waits are over, and only need their turn."""
-        self.holds: dict[object, Moment] = {}
+        self.holds: dict[object, tuple[float, Moment]] = {}
         """The rejections that are held back from their task groups, in the order of their turns."""
         self.recording = asyncio.Lock()
-        """Held while a step records the signals that the job has accepted."""
+        """Held while a step records the places of waits, or the signals that the job has accepted."""
+        self.latest_step = -1, ""
+        """The position and the stored name of the latest step that was handed out."""
+        self.places: list[list[str]] | None = None
+        """The entries of the record of places, once it has been read."""
+        self.has_new_places = False
         self._loop, self._trail = loop, trail
         self._loading = 0
         self._steps: list[tuple[float, int, asyncio.Future[None]]] = []
-        self._waits: list[tuple[Moment, int, asyncio.Future[None]]] = []
+        self._waits: list[tuple[Place, Moment, int, asyncio.Future[None]]] = []
         self._arrivals = count()
-        self._handed = -1
-        """The latest position of a step that was handed out."""
         self._latest = Moment(0, -1)
         self._callers: dict[asyncio.Task[Any] | None, None] = {}
         self._receiver: asyncio.Task[Any] | None = None
@@ -76,26 +80,28 @@ class Turns:
             self._loading -= 1
 
     @contextmanager
-    def holding(self) -> Iterator[object]:
-        """Holds back the waits that ended after the latest rejection, which a first run would not see."""
-        self.holds[key := object()] = self._latest
+    def holding(self, place: Place | None) -> Iterator[object]:
+        """Holds back the waits after the rejection's place, or else those that ended after the rejection."""
+        self.holds[key := object()] = place.rank if place else math.inf, self._latest
         try:
             yield key
         finally:
             del self.holds[key]
             self._start()
 
-    def skip(self, position: int) -> bool:
-        """A task that has just waited for a node needs no turn if it is alone."""
+    def is_alone(self) -> bool:
+        """Whether all other tasks that have made a call have ended."""
         own = asyncio.current_task(self._loop)
-        if self._steps or self._waits or (self.is_busy and self._receiver is not own):
-            return False
         while other := next((each for each in self._callers if each is not own), None):
             if not other.done():
                 return False
             del self._callers[other]
-        self._handed = max(self._handed, position)
         return True
+
+    def may_skip(self) -> bool:
+        """A task that has just waited for a node needs no turn if it is alone."""
+        is_reacting = self.is_busy and self._receiver is not asyncio.current_task(self._loop)
+        return not (self._steps or self._waits or is_reacting) and self.is_alone()
 
     async def of_step(self, position: float) -> None:
         """Returns when it is the step's turn. Infinity comes after all records."""
@@ -103,10 +109,11 @@ class Turns:
         heapq.heappush(self._steps, (position, next(self._arrivals), turn))
         await self._take(turn)
 
-    async def of_wait(self, end: Moment) -> None:
+    async def of_wait(self, end: Moment, place: Place | None) -> None:
         """Returns when it is the turn of a wait that is over."""
         turn, task = self._loop.create_future(), asyncio.current_task(self._loop)
-        bisect.insort(self._waits, (end, next(self._arrivals), turn))
+        place = place or Place(math.inf, self._trail.length - 1)
+        bisect.insort(self._waits, (place, end, next(self._arrivals), turn))
         self.ended_waits.add(task)
         try:
             await self._take(turn)
@@ -137,22 +144,11 @@ class Turns:
         self.is_busy = False
 
     def _next_wait(self) -> asyncio.Future[None] | None:
-        limit = next(iter(self.holds.values()), (math.inf, 0))
-        if not self._waits or self._waits[0][0] > limit:
+        if not self._waits:
             return None
-        next_step = self._steps[0][0] if self._steps else math.inf
-        is_replayed = next_step < self._trail.length
-        unreached = self._trail.between(self._handed, next_step)
-        if missed := next(reversed(list(unreached)) if is_replayed else unreached, None):
-            for index, (end, _, _) in enumerate(takewhile(lambda each: each[0] <= limit, self._waits)):
-                if end.may_precede(missed):
-                    return self._waits.pop(index)[-1]
-        return None if is_replayed else self._waits.pop(0)[-1]
+        (rank, after), end, _, _ = self._waits[0]
+        is_held = self.holds and (rank, end) > next(iter(self.holds.values()))
+        return None if is_held or (self._steps and self._steps[0][0] <= after) else self._waits.pop(0)[-1]
 
     def _next_step(self) -> asyncio.Future[None] | None:
-        if not self._steps:
-            return None
-        position, _, turn = heapq.heappop(self._steps)
-        if position < math.inf:
-            self._handed = max(self._handed, int(position))
-        return turn
+        return heapq.heappop(self._steps)[-1] if self._steps else None

@@ -12,6 +12,7 @@ from ._journal import Json, Key, is_sent, prefixed, require_name
 from ._misfits import misfit_of
 from ._outputs import Gather
 from ._payloads import to_json
+from ._places import note_place, place_of
 from ._step_call import StepCall
 from ._steps import begin
 from ._strict import warn_once
@@ -31,16 +32,17 @@ async def pause(call: StepCall, name: str, duration: Duration | datetime, signal
         is_new = not call.stored(name)
         deadline = await _deadline(call, name, duration)
         arrived = call.signal(signal) if signal else None
-        if call.attempt.clock() < deadline and not is_sent(arrived):
+        # A pause with a place has ended, even if this worker's clock is behind.
+        if call.attempt.clock() < deadline and not is_sent(arrived) and not place_of(call, name):
             await suspend(call, Wait([signal] if signal and not arrived else [], deadline))
         if signal:
             if is_new and not arrived:  # A loop of very short pauses never starts another attempt.
                 await call.load_new_signals()
             await call.write(woken, value=to_json(is_sent(call.signal(signal))))
         else:
-            await _take_turn(call, (call.stored_name(name), False), deadline)
+            await _take_turn(call, name, (call.stored_name(name), False), deadline)
     if signal:
-        await _take_turn(call, (call.stored_name(woken), False))
+        await _take_turn(call, name, (call.stored_name(woken), False))
     end_wait(call)
     return bool(call.stored_value(woken)) if signal else None
 
@@ -51,7 +53,7 @@ async def wait_for(call: StepCall, name: str, timeout: Duration | None, default:
     await begin_wait(call, name, signal=True)
     arrived = await _first_signal(call, [name], timeout)
     await _take(call, [name])
-    await _take_turn(call, (name, True))
+    await _take_turn(call, prefixed("deadline:", name), (name, True))
     if not arrived:
         if default is ...:
             reason = f"the signal {name!r} did not arrive in time"
@@ -80,7 +82,7 @@ async def wait_for_any(call: StepCall, names: Sequence[str], timeout: Duration |
         await call.write(step, value=to_json(await _first_signal(call, names, timeout)))
     winner = call.stored_value(step)
     await _take(call, [winner] if winner else names)
-    await _take_turn(call, (call.stored_name(step), False))
+    await _take_turn(call, step, (call.stored_name(step), False))
     if not winner:
         reason = f"none of the signals {list(names)} arrived in time"
         raise watched(call, names[0], stored_rejection(reason, SignalTimeout))
@@ -109,10 +111,13 @@ async def suspend(call: StepCall, ending: Wait | Gather) -> NoReturn:
     raise Suspended
 
 
-async def _take_turn(call: StepCall, key: Key, time: float | None = None) -> None:
+async def _take_turn(call: StepCall, wait: str, key: Key, time: float | None = None) -> None:
     """Returns when the handler may see the end of a wait, which this record has decided."""
     if call.turns and (record := call.journal.records.get(key)):
-        await call.turns.of_wait(Moment(time or time_of(record), call.journal.positions[key]))
+        place = place_of(call, wait)
+        await call.turns.of_wait(Moment(time or time_of(record), call.journal.positions[key]), place)
+        if not (place or call.turns.is_alone()):
+            note_place(call, call.turns, wait)
 
 
 async def _first_signal(call: StepCall, names: Sequence[str], timeout: Duration | None) -> str | None:

@@ -9,6 +9,7 @@ import { Branches } from "./branches.js";
 import { CheckedValues } from "./checked-values.js";
 import { EarlierRules } from "./earlier-modes/rules.js";
 import type { ErrorRules } from "./error-rules.js";
+import { Places } from "./places.js";
 import type { QueueSettings } from "./queue-settings.js";
 import { Records } from "./records.js";
 import { StepErrors } from "./step-errors.js";
@@ -34,6 +35,7 @@ export class StepContext {
   readonly errors: ErrorRules;
   /** The earlier modes get their outcomes in any order. */
   readonly turns?: Turns;
+  readonly places = new Places(this);
   readonly values = new CheckedValues(this);
   readonly awaits = new Awaits(this);
   readonly acceptedSignals = new AcceptedSignals(this);

@@ -41,7 +41,7 @@ export class Effects {
 
   /** Replays the outcome of a step. If there is none, `run` must store one. */
   async step(name: string, shape: Shape, run: (call: StepCall) => Promise<Checkpoint>): Promise<unknown> {
-    const { branches, records, errors, values, turns } = this.context;
+    const { branches, records, errors, values, turns, places } = this.context;
     const { scope } = branches;
     branches.claim(name);
     const call = { scope, name, number: (scope.calls.get(name) ?? 0) + 1 };
@@ -58,7 +58,9 @@ export class Effects {
     }
     const position = records.positionOf(stored);
     records.trail.noteOutcome(stored, position);
-    const turn = turns?.ofStep(position, branches.runningCount === 1);
+    const noteStep = () => places.noteStep(stored.name, position);
+    const turn = turns?.ofStep(position, branches.runningCount === 1)?.then(noteStep);
+    if (!turn) noteStep();
     if (stored.rejected) {
       if (turn) await turn;
       throw this.#rejectionOf(call, stored.value);
@@ -71,8 +73,8 @@ export class Effects {
 
   async execute(call: StepCall, work: Work, shape: Shape, attempts?: number): Promise<Checkpoint> {
     if (this.context.links.rules.inTransaction) await this.#checkNoTransaction(call.name);
-    const recording = this.context.acceptedSignals.record();
-    if (recording) await recording;
+    const recording = [this.context.acceptedSignals.record(), this.context.places.store()].filter((each) => !!each);
+    if (recording.length > 0) await Promise.all(recording);
     if (this.context.errors.guard) await this.context.errors.guard.check();
     this.checkRoom(call.name);
     this.context.errors.tracker?.note("running");

@@ -42,6 +42,7 @@ export class Gathers {
       if (!ending) {
         this.effects.checkRoom(name);
         this.#split ??= new Gather(storedName, parts, waiting);
+        await this.context.places.store();
         throw await this.context.suspend(`the parts of '${name}'`);
       }
       if ("lost" in ending) {

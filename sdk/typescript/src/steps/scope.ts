@@ -23,6 +23,8 @@ export const UNREADABLE = "querator:unreadable";
 export const UNREACHED = "querator:unreached";
 /** The record of the signals that have fitted their schemas, and after which the job has run steps. */
 export const ACCEPTED = "querator:accepted";
+/** The record of where among the steps the concurrent waits have ended. */
+export const PLACES = "querator:places";
 
 /** A name that would be too long is hashed. */
 export function prefixed(prefix: string, name: string): string {

@@ -5,7 +5,7 @@ import { PREFIX } from "./scope.js";
 const SDK_RECORD = /^(querator|deadline|first):|^[0-9a-f]{64}$/;
 
 /** A step of an earlier attempt. Its position is its place in the order of the job's first writes. */
-export interface EarlierStep {
+interface EarlierStep {
   stored: Checkpoint;
   position: number;
 }
@@ -43,13 +43,8 @@ export class Trail {
   }
 
   /** The unreached steps that cannot be inside another step. */
-  leftBehind(): Generator<EarlierStep, undefined> {
-    return this.between(this.#skippedTo);
-  }
-
-  /** The unreached steps between two positions, in their order. */
-  *between(after: number, before = Infinity): Generator<EarlierStep, undefined> {
-    for (let position = after + 1; position < Math.min(before, this.length); position++) {
+  *leftBehind(): Generator<EarlierStep, undefined> {
+    for (let position = this.#skippedTo + 1; position < this.length; position++) {
       const step = this.#steps[position];
       if (step && this.#unreached.has(step.stored.name)) yield step;
     }

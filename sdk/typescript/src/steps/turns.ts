@@ -1,11 +1,9 @@
 import * as timers from "node:timers/promises";
-import type { EarlierStep, Trail } from "./trail.js";
+import type { Place } from "./places.js";
+import type { Trail } from "./trail.js";
 
 /** It is read now, because the fake timers of a test would stop every step. */
 const nextTurn = timers.setImmediate;
-
-/** A pause ends by a worker's clock, but a record has the time of a node. */
-const CLOCK_SKEW_MS = 1000;
 
 interface Turn {
   position: number;
@@ -13,24 +11,21 @@ interface Turn {
 }
 
 /** `time` says since when the wait is over. */
-type WaitTurn = Turn & { time: number };
+type WaitTurn = Turn & Place & { time: number };
 
 /**
- * Hands out the outcomes of steps and waits, so that steps finish in the same order in every attempt.
+ * Hands out the outcomes of steps and waits, so that they finish in the same order in every attempt.
  *
  * One outcome is handed out in each turn of the event loop, which lets its branch run up to its next call. Of the steps
  * that the handler has requested, the earliest stored comes first. Nothing waits for a step that nobody has requested.
  *
- * No record says when the handler saw the end of a wait. A wait therefore ends after the stored steps, unless the replay
- * is about to pass a step that the handler has not called, and that may follow from the wait.
+ * A wait ends at its stored place. Without one, it ends after the outcomes of earlier attempts.
  */
 export class Turns {
   /** Sorted by position. */
   readonly #steps: Turn[] = [];
-  /** Sorted by time, and then by position. */
+  /** Sorted by rank, time and position. */
   readonly #waits: WaitTurn[] = [];
-  /** The latest position of a step that was handed out. */
-  #handed = -1;
   #isHandingOut = false;
 
   constructor(private readonly trail: Trail) {}
@@ -42,22 +37,15 @@ export class Turns {
 
   /** Resolves when it is the step's turn. A new outcome of the handler's only call needs none. */
   ofStep(position: number, isOnlyCall: boolean): Promise<void> | undefined {
-    if (isOnlyCall && !this.#isHandingOut && position >= this.trail.length) {
-      this.#handed = position;
-      return undefined;
-    }
+    if (isOnlyCall && !this.#isHandingOut && position >= this.trail.length) return undefined;
     return new Promise((resume) => this.#add(this.#steps, { position, resume }, (each) => each.position <= position));
   }
 
   /** Resolves when it is the turn of a wait that is over. */
-  ofWait(position: number, time: number): Promise<void> {
-    const isEarlier = (each: WaitTurn) => (each.time === time ? each.position <= position : each.time < time);
-    return new Promise((resume) => this.#add(this.#waits, { position, time, resume }, isEarlier));
-  }
-
-  /** Resolves when the handler has got the stored outcomes that it can reach. */
-  afterReplay(): Promise<void> {
-    return this.ofWait(Infinity, Number.MAX_VALUE);
+  ofWait(position: number, time: number, place?: Place): Promise<void> {
+    const { rank, after } = place ?? { rank: Number.MAX_VALUE, after: this.trail.length - 1 };
+    const isEarlier = (each: WaitTurn) => (each.rank - rank || each.time - time || each.position - position) <= 0;
+    return new Promise((resume) => this.#add(this.#waits, { rank, after, time, position, resume }, isEarlier));
   }
 
   #add<T>(turns: T[], turn: T, isEarlier: (other: T) => boolean): void {
@@ -69,30 +57,11 @@ export class Turns {
     this.#isHandingOut = true;
     for (;;) {
       await nextTurn();
-      const turn = this.#nextWait() ?? this.#nextStep();
+      const [wait, step] = [this.#waits[0], this.#steps[0]];
+      const turn = (wait && wait.after < (step?.position ?? Infinity) ? this.#waits : this.#steps).shift();
       if (!turn) break;
       turn.resume();
     }
     this.#isHandingOut = false;
   }
-
-  #nextWait(): Turn | undefined {
-    if (this.#waits.length === 0) return undefined;
-    const next = this.#steps[0]?.position ?? Infinity;
-    const isReplayed = next < this.trail.length;
-    const unreached = this.trail.between(this.#handed, next);
-    const missed = isReplayed ? [...unreached].at(-1) : unreached.next().value;
-    const index = missed ? this.#waits.findIndex((wait) => mayPrecede(wait, missed)) : -1;
-    return index < 0 && isReplayed ? undefined : this.#waits.splice(Math.max(index, 0), 1)[0];
-  }
-
-  #nextStep(): Turn | undefined {
-    const step = this.#steps.shift();
-    if (step) this.#handed = Math.max(this.#handed, step.position);
-    return step;
-  }
-}
-
-function mayPrecede(wait: WaitTurn, { position, stored }: EarlierStep): boolean {
-  return wait.position < position && wait.time < Date.parse(stored.at ?? "") + CLOCK_SKEW_MS;
 }

@@ -32,7 +32,7 @@ export class Waits {
   }
 
   async pause(name: string, until: number | Date, options: { signal?: string }): Promise<unknown> {
-    const { branches, links } = this.context;
+    const { branches, links, places } = this.context;
     checkOptions("the options of pause", options, { signal: true });
     const { signal } = options;
     if (signal !== undefined) checkName(signal);
@@ -45,11 +45,12 @@ export class Waits {
     if (signal !== undefined) {
       const woken = prefixed(PREFIX.woken, name);
       const isWoken = await this.#remember(woken, () => this.#arrives(signal, deadline, isNew));
-      await this.#turn(this.#step(woken));
+      await this.#turn(name, this.#step(woken));
       return isWoken;
     }
-    if (links.now() < deadline) throw await this.#suspend([], deadline);
-    await this.#turn(this.#step(name), deadline);
+    // A pause with a place has ended, even if this worker's clock is behind.
+    if (links.now() < deadline && !places.of(name)) throw await this.#suspend([], deadline);
+    await this.#turn(name, this.#step(name), deadline);
     return undefined;
   }
 
@@ -62,7 +63,7 @@ export class Waits {
     await this.context.prepare(name);
     const signal = await this.#firstSignal([name], options.timeoutMs);
     await this.#take(name);
-    await this.#turn(this.context.records.signals.get(name));
+    await this.#turn(prefixed(PREFIX.deadline, name), this.context.records.signals.get(name));
     if (signal) return this.#receive(signal, options);
     if ("default" in options) return options.default;
     throw new TimedOut(`the signal '${name}' did not arrive in time`);
@@ -78,14 +79,19 @@ export class Waits {
     await this.context.prepare(step);
     const name = await this.#remember(step, async () => (await this.#firstSignal(names, options.timeoutMs))?.name);
     for (const taken of typeof name === "string" ? [name] : names) await this.#take(taken);
-    await this.#turn(this.#step(step));
+    await this.#turn(step, this.#step(step));
     if (typeof name !== "string") throw new TimedOut(`none of the signals ${names.join(", ")} arrived in time`);
     return { name, value: valueOf(this.context.records.signals.get(name)!) };
   }
 
   /** Resolves when the handler may see the end of a wait, which this record has decided. */
-  #turn(stored: Checkpoint | undefined, time = Date.parse(stored?.at ?? "")): Promise<void> | undefined {
-    return stored && this.context.turns?.ofWait(this.context.records.positionOf(stored), time || 0);
+  async #turn(wait: string, stored: Checkpoint | undefined, time = Date.parse(stored?.at ?? "")): Promise<void> {
+    const { branches, places, records, turns } = this.context;
+    if (!stored || !turns) return;
+    const place = places.of(wait);
+    await turns.ofWait(records.positionOf(stored), time || 0, place);
+    // The handler's only call needs no place. After a halt, the stored steps may have been refused.
+    if (!place && branches.runningCount > 1 && !branches.insideStep && !branches.halt) places.noteWait(wait);
   }
 
   #step(name: string): Checkpoint | undefined {

@@ -40,6 +40,7 @@ const isInternal = ({ type, name, value = '' }) =>
       name === 'querator:stray' ||
       name === 'querator:unreached' ||
       name === 'querator:accepted' ||
+      name === 'querator:places' ||
       name.startsWith('querator:fields:') ||
       (name.startsWith('deadline:') && isTime(value)) ||
       (name.startsWith('first:') && (value === 'null' || (value.startsWith('"') && name.includes(parsed(value)))))
