@@ -29,6 +29,12 @@ final class MysqlErrors implements SqlErrors {
   private static final int LOCK_NOWAIT = 3572;
   private static final int DEADLOCK = 1213;
 
+  /// The server's `max_user_connections`, which applies to each account.
+  private static final int TOO_MANY_USER_CONNECTIONS = 1203;
+
+  /// One of the account's own limits, which the message names.
+  private static final int USER_LIMIT_REACHED = 1226;
+
   /// Group replication rolled the transaction back at COMMIT.
   private static final int ROLLED_BACK_BY_GROUP = 3101;
 
@@ -87,6 +93,13 @@ final class MysqlErrors implements SqlErrors {
   @Override
   public boolean isRefusedLogin(SQLException error) {
     return REFUSED_LOGIN.contains(error.getErrorCode()) || SETUP.contains(error.getErrorCode());
+  }
+
+  @Override
+  public boolean isUserLimit(SQLException error) {
+    return error.getErrorCode() == TOO_MANY_USER_CONNECTIONS
+        || (error.getErrorCode() == USER_LIMIT_REACHED
+            && String.valueOf(error.getMessage()).contains("max_user_connections"));
   }
 
   /// Whether this is a login or certificate error, which an operator must fix.

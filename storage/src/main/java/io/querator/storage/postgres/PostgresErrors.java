@@ -20,6 +20,7 @@ final class PostgresErrors implements SqlErrors {
   static final String UNDEFINED_TABLE = "42P01";
   private static final String UNIQUE_VIOLATION = "23505";
   private static final String INVALID_PASSWORD = "28P01";
+  private static final String TOO_MANY_CONNECTIONS = "53300";
   static final String READ_ONLY = "25006";
   static final String COMPLETION_UNKNOWN = "40003";
 
@@ -64,10 +65,16 @@ final class PostgresErrors implements SqlErrors {
   /// Whether the server refuses to write until it has been vacuumed. This error has the same
   /// SQLSTATE as a row that is too large, and its text depends on the version and on `lc_messages`.
   private static boolean isWraparound(SQLException error) {
+    return WRAPAROUND_ROUTINES.contains(routine(error));
+  }
+
+  /// The name of the server's function that has raised the error, or an empty string.
+  private static String routine(SQLException error) {
     return error instanceof PSQLException e
-        && e.getServerErrorMessage() instanceof ServerErrorMessage message
-        && message.getRoutine() instanceof String routine
-        && WRAPAROUND_ROUTINES.contains(routine);
+            && e.getServerErrorMessage() instanceof ServerErrorMessage message
+            && message.getRoutine() instanceof String routine
+        ? routine
+        : "";
   }
 
   /// Whether the server itself sent this error, and aborted only the statement and not the session.
@@ -94,6 +101,13 @@ final class PostgresErrors implements SqlErrors {
         || state.startsWith("3D")
         || state.startsWith("42")
         || (state.equals(PROTOCOL_VIOLATION) && POOLER_REFUSAL.matcher(text(error)).find());
+  }
+
+  /// The limits of the database and of the server have the same SQLSTATE.
+  @Override
+  public boolean isUserLimit(SQLException error) {
+    return state(error).equals(TOO_MANY_CONNECTIONS)
+        && routine(error).equals("InitializeSessionUserId");
   }
 
   /// Poolers and token-based logins use other codes than PostgreSQL's own password check.

@@ -54,7 +54,7 @@ public final class ConnectionPool implements AutoCloseable {
     this.errors = errors;
     this.watch = watch;
     WatchedConnector watched = new WatchedConnector(connector, watch);
-    this.source = new PatientDataSource(watched, errors);
+    this.source = new PatientDataSource(() -> watch.limit().connect(watched, errors), errors);
     HikariConfig config = new HikariConfig();
     config.setPoolName(name);
     config.setDataSource(source);
@@ -74,6 +74,7 @@ public final class ConnectionPool implements AutoCloseable {
       config.setMetricsTrackerFactory(new MicrometerMetricsTrackerFactory(meters));
     }
     this.pool = new HikariDataSource(config);
+    watch.limit().onRefusal(pool.getHikariPoolMXBean()::softEvictConnections);
     watch.onChange(server -> {
       // A demoted primary still answers reads, with rows that the new primary may not have.
       pool.getHikariPoolMXBean().softEvictConnections();

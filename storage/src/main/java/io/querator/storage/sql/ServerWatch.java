@@ -25,6 +25,7 @@ public final class ServerWatch {
 
   private final String storage;
   private final SqlServer server;
+  private final ConnectionLimit limit;
   private final AtomicReference<String> current = new AtomicReference<>("");
   private final List<Consumer<String>> listeners = new CopyOnWriteArrayList<>();
 
@@ -35,6 +36,7 @@ public final class ServerWatch {
   public ServerWatch(String storage, SqlServer server) {
     this.storage = storage;
     this.server = server;
+    this.limit = new ConnectionLimit(storage);
   }
 
   /// The error for a server whose commits wait for a standby.
@@ -42,6 +44,10 @@ public final class ServerWatch {
     private Stalled() {
       super("commits wait for a synchronous standby that does not confirm them", "08004");
     }
+  }
+
+  ConnectionLimit limit() {
+    return limit;
   }
 
   /// The identity of the server that was seen last; empty before the first connection.

@@ -39,6 +39,9 @@ public interface SqlErrors {
   /// Whether the server rejected the login, which an immediate retry will not fix.
   boolean isRefusedLogin(SQLException error);
 
+  /// Whether the server rejected the login because the user has as many connections as it may.
+  boolean isUserLimit(SQLException error);
+
   /// Formats an error message that starts with `what` and includes the server's error code.
   String text(String what, SQLException error);
 
