@@ -5,6 +5,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import java.io.IOException;
 import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
@@ -25,17 +28,28 @@ class DnsCacheTest {
   })
   void cachesLookupsBrieflyUnlessTheOperatorSetsATime(String option, String seconds)
       throws IOException {
-    Process java =
-        new ProcessBuilder(
-                Path.of(System.getProperty("java.home"), "bin", "java").toString(),
-                "--add-exports=java.base/sun.net=ALL-UNNAMED",
-                option,
-                "-cp",
-                System.getProperty("java.class.path"),
-                DnsCacheTest.class.getName())
-            .redirectErrorStream(true)
-            .start();
+    assertThat(times(option)).endsWith(seconds);
+  }
 
-    assertThat(new String(java.getInputStream().readAllBytes(), UTF_8)).endsWith(seconds);
+  @Test
+  void cachesFailedLookupsBrieflyWithTheLaunchersOptionsForJmx() throws IOException {
+    String jmx = "-Dcom.sun.management.jmxremote";
+    String file = "-Djava.security.properties=" + DnsCache.class.getResource("/dns.security");
+
+    assertThat(times(jmx)).endsWith("30 10");
+    assertThat(times(jmx, "-Dsun.net.inetaddr.ttl=2", file)).endsWith("2 2");
+  }
+
+  private static String times(String... options) throws IOException {
+    List<String> command = new ArrayList<>(List.of(options));
+    command.addFirst(Path.of(System.getProperty("java.home"), "bin", "java").toString());
+    command.addAll(
+        List.of(
+            "--add-exports=java.base/sun.net=ALL-UNNAMED",
+            "-cp",
+            System.getProperty("java.class.path"),
+            DnsCacheTest.class.getName()));
+    Process java = new ProcessBuilder(command).redirectErrorStream(true).start();
+    return new String(java.getInputStream().readAllBytes(), UTF_8);
   }
 }

@@ -304,6 +304,16 @@ final class LauncherIT {
   }
 
   @Test
+  void shortensTheCacheOfFailedLookupsBeforeJmxStartsUnlessTheUserSetsIt() throws Exception {
+    Map<String, String> environment = environment();
+    environment.put("QUERATOR_JAVA_OPTS", "-Dcom.sun.management.jmxremote");
+    assertThat(finish(start(environment)).output()).contains("querator.jar!/dns.security>");
+
+    environment.put("JAVA_TOOL_OPTIONS", "-Dsun.net.inetaddr.negative.ttl=60");
+    assertThat(finish(start(environment)).output()).contains("<-jar>").doesNotContain("dns.");
+  }
+
+  @Test
   void limitsInliningForANodeUnlessTheUserSetsALimit() throws Exception {
     assertThat(launch().output()).contains("<-XX:FreqInlineSize=150><-XX:InlineSmallCode=1000>");
     assertThat(launch("queues").output()).doesNotContain("Inline");
