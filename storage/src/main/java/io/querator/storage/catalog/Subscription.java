@@ -23,13 +23,20 @@ public record Subscription(
     @Nullable Instant since,
     @Nullable Instant until,
     boolean applied) {
+  private static final Instant YEAR_2 = Instant.parse("0002-01-01T00:00:00Z");
+
   public Subscription {
     kinds = List.copyOf(kinds);
   }
 
   /// Whether `other` copies to the same queue from the same time, so that it can continue this one.
   public boolean hasSameStart(Subscription other) {
-    return anchor == other.anchor && Objects.equals(since, other.since);
+    return anchor == other.anchor && Objects.equals(sinceIfSet(), other.sinceIfSet());
+  }
+
+  /// A request's time in the year 1 means unset, but versions up to 0.6.0 have stored it.
+  private @Nullable Instant sinceIfSet() {
+    return since == null || since.isBefore(YEAR_2) ? null : since;
   }
 
   /// Whether `other` continues this subscription with another `until`.
