@@ -177,8 +177,9 @@ public final class CronTurn {
     return entry != null && entry.definition().paused();
   }
 
-  /// Creates or replaces a schedule. If its timing is unchanged, it keeps its progress, so a run
-  /// that is late or delayed by jitter still happens. Otherwise a late run counts as missed.
+  /// Creates or replaces a schedule. If it continues with the same timing, it keeps its progress,
+  /// so a run that is late or delayed by jitter still happens. Otherwise a late run counts as
+  /// missed.
   private Optional<StoredSchedule> put(ScheduleDefinition definition) {
     if (!cron.fits(definition)) {
       return Optional.empty();
@@ -187,6 +188,7 @@ public final class CronTurn {
     boolean keepsProgress =
         old != null
             && !old.definition().paused()
+            && !definition.paused()
             && old.definition().timing().equals(definition.timing());
     ScheduleProgress progress = ScheduleProgress.NONE;
     if (old != null) {

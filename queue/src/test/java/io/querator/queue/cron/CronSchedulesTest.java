@@ -189,6 +189,21 @@ final class CronSchedulesTest {
   }
 
   @Test
+  void countsAWaitingRunAsMissedWhenTheScheduleIsPaused() {
+    Timing every = new Timing("", MINUTE, "UTC");
+    queue.put(every, Duration.ZERO, false);
+    queue.admits = false;
+    queue.advance(MINUTE);
+
+    queue.put(every, Duration.ZERO, true);
+    queue.admits = true;
+    queue.put(every, Duration.ZERO, false);
+
+    assertThat(queue.workOff()).isEmpty();
+    assertThat(queue.progress().missed()).isOne();
+  }
+
+  @Test
   void countsNoDueTimeOfAPausedScheduleAsMissed() {
     Timing every = new Timing("", MINUTE, "UTC");
     queue.put(every, Duration.ZERO, true);
