@@ -10,6 +10,10 @@ import java.util.List;
 /// Explains why items wait for another queue.
 
 final class ChainReasons {
+  /// A follow-up belongs to the queue that existed when it was sent, and not to that queue's name.
+  static final String IF_RECREATED =
+      "If it was deleted and created again, give this queue a dead_queue, which then gets those items.";
+
   private ChainReasons() {}
 
   static List<QueueReason> ofQueue(ChainStats stats, Queues queues) {
@@ -19,7 +23,8 @@ final class ChainReasons {
       ServedQueue target = queues.find(stats.waitsFor());
       boolean paused = target != null && target.record().definition().pause().produce();
       String state = paused ? "paused" : "unavailable";
-      String advice = paused ? "Resume that queue." : "Ask queue.explain about that queue.";
+      String advice =
+          paused ? "Resume that queue." : "Ask queue.explain about that queue. " + IF_RECREATED;
       if (target == null && !queues.isDamaged(stats.waitsFor())) {
         state = "deleted";
         advice = "Give this queue a dead_queue, which then gets those items.";

@@ -70,7 +70,8 @@ record StallReasons(QueueRecord queue, QueueCondition condition, List<Outbox> ou
               0,
               "Items on their way to %s have made no progress for %s."
                   .formatted(pending.name().isEmpty() ? "another queue" : "queue " + name, time),
-              "Check that the queue exists and is available, and read the logs of the nodes.");
+              "Check that the queue exists and is available, and read the logs of the nodes. "
+                  + ChainReasons.IF_RECREATED);
     };
   }
 

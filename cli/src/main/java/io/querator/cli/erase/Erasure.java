@@ -98,8 +98,8 @@ final class Erasure {
       if (!pauseFurther() && finds == before && !(isFull && hasMoreParents)) {
         sending.forEach(queue ->
             report.left(
-                "the follow-ups, parts and copies that have not left %s, which may belong to the tenant; run this again when they have"
-                    .formatted(queue)));
+                "the follow-ups, parts and copies that have not left %s, which may belong to the tenant; querator explain %s says why; run this again when they have left"
+                    .formatted(queue, queue)));
         break;
       }
     }
