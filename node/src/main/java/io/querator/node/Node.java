@@ -435,6 +435,11 @@ public final class Node implements AutoCloseable {
     return calls;
   }
 
+  /// Returns the node's queues and partitions, or null if it has not been started.
+  public @Nullable NodeService service() {
+    return service;
+  }
+
   private HttpApi pages() {
     Page dashboard = new DashboardPage(Dashboard.load(settings.dashboard().hidePayloads()));
     Map<String, Page> pages =

@@ -83,6 +83,22 @@ public final class SearchItemsHandler
   public StorageItemsSearchResponse handle(
       StorageItemsSearchRequest request, RequestContext context) {
     ServedQueue queue = queues.find(request.getQueueName(), context.access());
+    List<PartitionSlot> searched = queue.partitions();
+    StorageItemsSearchResponse response = searchQueue(queue, request, context);
+    if (request.getTenant().isEmpty()
+        || response.getItemsCount() > 0
+        || !response.getNext().isEmpty()) {
+      return response;
+    }
+    // An erasure ends when nothing of its tenant is found, and this node may have missed a resize.
+    ServedQueue current = queues.findCurrent(request.getQueueName(), context.access());
+    return current.partitions().equals(searched)
+        ? response
+        : searchQueue(current, request, context);
+  }
+
+  private StorageItemsSearchResponse searchQueue(
+      ServedQueue queue, StorageItemsSearchRequest request, RequestContext context) {
     ItemQuery query = ItemQuery.of(request, deadlines.calendar().instant());
     SearchCursor from = SearchCursor.of(request.getPaged() ? "" : request.getFrom());
     QueueStats stats = clusterStats.of(queue);

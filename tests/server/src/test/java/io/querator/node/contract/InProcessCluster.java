@@ -10,6 +10,7 @@ import io.querator.cli.shell.Shell;
 import io.querator.node.Node;
 import io.querator.node.config.CommandLine;
 import io.querator.node.config.SettingsReader;
+import io.querator.service.NodeService;
 import io.querator.storage.Async;
 import io.querator.storage.Parallel;
 import io.querator.storage.TestDirectories;
@@ -85,6 +86,10 @@ public final class InProcessCluster implements AutoCloseable {
         .atMost(PATIENCE)
         .ignoreException(IllegalStateException.class)
         .until(() -> node.port() > 0);
+  }
+
+  public NodeService service(String name) {
+    return requireNonNull(requireNonNull(nodes.get(name)).node().service());
   }
 
   public URI uri(String name) {

@@ -7,23 +7,34 @@ import static org.awaitility.Awaitility.await;
 import io.querator.client.Call;
 import io.querator.client.message.QueueRedriveResponse;
 import io.querator.client.message.QueuesPutResponse;
+import io.querator.client.message.StorageItemsSearchResponse;
 import io.querator.node.contract.Answer;
 import io.querator.node.contract.ApiClient;
 import io.querator.node.contract.InProcessCluster;
 import io.querator.node.contract.JobNodes;
 import io.querator.node.contract.TestQueue;
+import io.querator.queue.JobCommand.CancelParts;
+import io.querator.queue.Outcome;
+import io.querator.queue.Partition;
+import io.querator.service.routing.PartitionSlot;
+import io.querator.storage.Async;
 import io.querator.storage.CutProxy;
 import io.querator.storage.CutProxy.Fault;
+import io.querator.storage.Micros;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.List;
+import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.Function;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 import org.awaitility.core.ConditionFactory;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.Test;
@@ -102,6 +113,8 @@ abstract class OperatorCallsContract {
     ok(nodes.api(0), "queue.complete", completeWithFollowUp(source, target, "new"));
     assertThat(TestQueue.payloads(target.lease(2))).containsExactly("new");
     assertThat(isDeleted(delete(nodes.api(0), source))).isFalse();
+    EVENTUALLY.until(
+        () -> ok(nodes.api(0), "queue.explain", name(source)).text().contains("created again"));
 
     TestQueue dead = queue(1);
     source.update(info -> info.setDeadQueue(dead.name()));
@@ -214,6 +227,29 @@ abstract class OperatorCallsContract {
   }
 
   @Test
+  void aNodeThatHasMissedAResizeFindsTheJobOfATenantOrFails() throws InterruptedException {
+    TestQueue queue = new TestQueue(nodes.api(nodes.leader()), queue(1).name());
+    AtomicInteger tenant = new AtomicInteger();
+    Supplier<String> search =
+        () -> "{'queue_name':'%s','tenant':'t%s'}".formatted(queue.name(), tenant);
+    String call = "storage/items.search";
+
+    Answer answer =
+        whileAFollowerLags(
+            queue.name(),
+            "{'queue_name':'%s','requested_partitions':6}".formatted(queue.name()),
+            () -> produceIntoANewPartition(queue, () -> "t" + tenant.incrementAndGet()),
+            follower -> CompletableFuture.completedFuture(post(follower, call, search.get())));
+
+    if (!answer.ok()) {
+      assertThat(answer.status()).isEqualTo(454);
+      answer = ok(nodes.api(nodes.follower()), call, search.get());
+    }
+    assertThat(answer.as(StorageItemsSearchResponse.getDefaultInstance()).getItemsList())
+        .isNotEmpty();
+  }
+
+  @Test
   void aProduceThatWaitsForItsTurnIsRefusedAfterAPause() throws InterruptedException {
     TestQueue created = queue(1);
     String owner = nodes.owner(created);
@@ -273,6 +309,47 @@ abstract class OperatorCallsContract {
       nodes.secondStorage().restore();
     }
     EVENTUALLY.until(() -> post(nodes.api(0), "queue.reload", name(queue)).ok());
+  }
+
+  // Dropping a partition
+
+  @Test
+  void aSplitJustBeforeItsPartitionIsDroppedStaysKnownToCancels() throws InterruptedException {
+    TestQueue queue = queue(2);
+    PartitionSlot first = nodes.slot(queue, 0);
+    PartitionSlot last = nodes.slot(queue, 1);
+    Partition before = Objects.requireNonNull(last.partitionNow());
+    String early = freshName();
+    assertThat(sendPartsTo(last, early)).isInstanceOf(Outcome.Done.class);
+    CutProxy proxy = nodes.proxy(nodes.owner(queue));
+    proxy.arm(Fault.DELAY_REQUEST, early);
+
+    String resize = "{'queue_name':'%s','requested_partitions':1}".formatted(queue.name());
+    CompletableFuture<Answer> resizing = later(nodes.api(0), "queues.put", resize);
+    CompletableFuture<Outcome<?>> late;
+    try {
+      // The first partition is storing what the drained one has told it.
+      proxy.awaitSeen();
+      late = Async.supply(() -> sendPartsTo(last, "late"));
+      // The two partitions may share a connection, and this commit then waits too.
+      late.copy().completeOnTimeout(null, 1, TimeUnit.SECONDS).join();
+    } finally {
+      proxy.letGo();
+    }
+
+    assertThat(resizing.join().ok()).isTrue();
+    assertThat(late.join()).isInstanceOf(Outcome.Done.class);
+    EVENTUALLY.until(() -> !last.isOpen(before));
+    EVENTUALLY.until(() ->
+        Stream.of(first.partitionNow(), last.partitionNow())
+            .anyMatch(open -> open != null && open.nestedQueues().contains("late")));
+  }
+
+  /// Leaves in a partition what a part leaves when it has split and ended.
+  private static Outcome<?> sendPartsTo(PartitionSlot slot, String target) {
+    return slot.call(
+        new CancelParts(List.of(), false, List.of(target), false),
+        Micros.of(Instant.now().plus(InProcessCluster.PATIENCE)));
   }
 
   // Warnings and selectors
@@ -384,10 +461,20 @@ abstract class OperatorCallsContract {
 
   /// Returns the item's id.
   private String produceIntoANewPartition(TestQueue queue) {
-    String produce = "{'queue_name':'%s','items':[{'utf8':'a'}],'request_timeout':'1s'}";
+    return produceIntoANewPartition(queue, () -> "");
+  }
+
+  /// @param tenant is asked at each attempt
+  private String produceIntoANewPartition(TestQueue queue, Supplier<String> tenant) {
+    String produce =
+        "{'queue_name':'%s','items':[{'tenant':'%s','utf8':'a'}],'request_timeout':'1s'}";
     return EVENTUALLY
         .until(
-            () -> post(nodes.api(nodes.leader()), "queue.produce", produce.formatted(queue.name())),
+            () ->
+                post(
+                    nodes.api(nodes.leader()),
+                    "queue.produce",
+                    produce.formatted(queue.name(), tenant.get())),
             answer -> answer.ok() && answer.reply().getPartition() > 0)
         .reply()
         .getIds(0);

@@ -7,6 +7,7 @@ import io.querator.node.contract.ApiClient;
 import io.querator.node.contract.InProcessCluster;
 import io.querator.node.contract.JobNodes;
 import io.querator.node.contract.TestQueue;
+import io.querator.service.routing.PartitionSlot;
 import io.querator.storage.CutProxy;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -15,6 +16,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 
 /// One node or several in this JVM. Each reaches the first storage through a proxy of its own. They
 /// share a proxy to the second storage, which gets partitions only through a move.
@@ -78,7 +80,7 @@ final class ProxiedNodes implements AutoCloseable {
     return names.stream().filter(name -> !name.equals(leader)).findFirst().orElse(leader);
   }
 
-  /// Returns the owner of a queue that has one partition.
+  /// Returns the owner of a queue's first partition.
   String owner(TestQueue queue) {
     return page()
         .path("partitions")
@@ -88,6 +90,21 @@ final class ProxiedNodes implements AutoCloseable {
         .orElseThrow()
         .path("owner")
         .asText();
+  }
+
+  /// Waits until a node serves the partition, and returns that node's slot.
+  PartitionSlot slot(TestQueue queue, int index) {
+    return await()
+        .atMost(InProcessCluster.PATIENCE)
+        .until(
+            () ->
+                names.stream()
+                    .map(name -> cluster.service(name).queues().find(queue.name()))
+                    .flatMap(served -> served.partitions().stream())
+                    .filter(slot -> slot.index() == index && slot.partitionNow() != null)
+                    .findFirst(),
+            Optional::isPresent)
+        .orElseThrow();
   }
 
   private JsonNode page() {
