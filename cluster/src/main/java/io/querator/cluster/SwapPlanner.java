@@ -49,6 +49,8 @@ public final class SwapPlanner {
 
   private final SortedMap<NodeId, NodeLoad> loads;
   private final NodeId from;
+  private final double gainMin;
+  private final double targetUseMax;
 
   /// The expected use of each node after the swaps so far.
   private final Map<NodeId, Double> uses = new HashMap<>();
@@ -66,26 +68,32 @@ public final class SwapPlanner {
   /// @param loads has every member of the cluster
   /// @param partitions all of them are served
   /// @param pinned these partitions do not move
+  /// @param margin by how much the uses and the gain must be beyond their thresholds
   static List<Step> plan(
-      Map<NodeId, NodeLoad> loads, Collection<Ownership> partitions, Set<PartitionKey> pinned) {
+      Map<NodeId, NodeLoad> loads,
+      Collection<Ownership> partitions,
+      Set<PartitionKey> pinned,
+      double margin) {
     return new TreeMap<>(loads)
         .entrySet().stream()
-            .filter(node -> isOverloadedByPartitions(node.getValue()))
+            .filter(node -> isOverloadedByPartitions(node.getValue(), margin))
             .sorted(Comparator.comparingDouble(node -> -node.getValue().use()))
-            .map(node -> new SwapPlanner(loads, node.getKey()).relieve(partitions, pinned))
+            .map(node -> new SwapPlanner(loads, node.getKey(), margin).relieve(partitions, pinned))
             .filter(steps -> !steps.isEmpty())
             .findFirst()
             .orElse(List.of());
   }
 
-  private static boolean isOverloadedByPartitions(NodeLoad load) {
-    return load.use() >= NodeLoad.USE_HIGH
+  private static boolean isOverloadedByPartitions(NodeLoad load, double margin) {
+    return load.use() >= NodeLoad.USE_HIGH + margin
         && load.busy() >= LOOPS_SHARE_MIN * load.use() * load.processors();
   }
 
-  private SwapPlanner(Map<NodeId, NodeLoad> loads, NodeId from) {
+  private SwapPlanner(Map<NodeId, NodeLoad> loads, NodeId from, double margin) {
     this.loads = new TreeMap<>(loads);
     this.from = from;
+    gainMin = GAIN_MIN + margin;
+    targetUseMax = NodeLoad.USE_HIGH - margin;
     loads.forEach((node, load) -> {
       uses.put(node, load.use());
       load.partitions().forEach(one -> costs.put(one.key(), estimateCost(load, one)));
@@ -99,13 +107,13 @@ public final class SwapPlanner {
 
   private List<Step> relieve(Collection<Ownership> partitions, Set<PartitionKey> pinned) {
     double mean = uses.values().stream().mapToDouble(use -> use).average().orElseThrow();
-    if (uses.values().stream().allMatch(use -> use >= NodeLoad.USE_HIGH)) {
+    if (uses.values().stream().allMatch(use -> use >= targetUseMax)) {
       return List.of();
     }
     findMovable(partitions, pinned);
     List<Step> steps = new ArrayList<>();
     double highestTarget = 0;
-    double enough = Math.min(mean + GAIN_MIN / 2, load(from).use() - GAIN_MIN);
+    double enough = Math.min(mean + GAIN_MIN / 2, load(from).use() - gainMin);
     while (steps.size() < SWAPS_MAX && use(from) > enough) {
       Optional<Choice> best = best().filter(one -> one.highest() <= use(from) - STEP_MIN);
       if (best.isEmpty()) {
@@ -114,7 +122,7 @@ public final class SwapPlanner {
       steps.add(take(best.get()));
       highestTarget = Math.max(highestTarget, best.get().toUse());
     }
-    boolean gains = Math.max(use(from), highestTarget) <= load(from).use() - GAIN_MIN;
+    boolean gains = Math.max(use(from), highestTarget) <= load(from).use() - gainMin;
     return gains ? steps : List.of();
   }
 
@@ -136,7 +144,7 @@ public final class SwapPlanner {
     List<Choice> choices = new ArrayList<>();
     List<Ownership> busy = movableOn(from).stream().filter(one -> cost(one) > 0).toList();
     for (NodeId to : loads.keySet()) {
-      if (load(to).use() < NodeLoad.USE_HIGH) {
+      if (load(to).use() < targetUseMax) {
         Optional<Ownership> quiet =
             movableOn(to).stream().filter(one -> keepsSpread(one, from)).findFirst();
         busy.stream()

@@ -30,6 +30,12 @@ public final class SwapPolicy {
   /// A swapped partition stays on its node for this long.
   static final long PINNED_MILLIS = 300_000;
 
+  /// After this long without a handover, a plan needs [#REST_MARGIN]. Otherwise, noise would sooner
+  /// or later carry a steady load across a threshold that it is close to.
+  private static final long REST_MILLIS = 2 * PINNED_MILLIS;
+
+  private static final double REST_MARGIN = 0.05;
+
   private static final long POSTPONED_MAX_MILLIS = 2 * MEASURE_MILLIS;
   private static final long PLAN_INTERVAL_MILLIS = 5_000;
 
@@ -45,6 +51,7 @@ public final class SwapPolicy {
   private final Deque<Step> planned = new ArrayDeque<>();
   private @Nullable Trial trial;
   private long moves = -1;
+  private long movedAt;
 
   /// When the planner was last asked, or when this term began.
   private long plannedAt;
@@ -74,6 +81,7 @@ public final class SwapPolicy {
     if (view.moves() != moves) {
       plannedAt = moves < 0 ? now : plannedAt;
       moves = view.moves();
+      movedAt = now;
       // Deleted queues can cause handovers all the time, which must not prevent every plan.
       long measured = Math.min(now + MEASURE_MILLIS, plannedAt + POSTPONED_MAX_MILLIS);
       planAt = Math.max(planAt, forcedMillis > 0 ? now + forcedMillis : measured);
@@ -125,7 +133,8 @@ public final class SwapPolicy {
       }
     }
     pinnedUntil.values().removeIf(until -> until <= view.now());
-    List<Step> steps = SwapPlanner.plan(members, view.partitions(), pinnedUntil.keySet());
+    double margin = view.now() - movedAt < REST_MILLIS ? 0 : REST_MARGIN;
+    List<Step> steps = SwapPlanner.plan(members, view.partitions(), pinnedUntil.keySet(), margin);
     if (!steps.isEmpty()) {
       trial = new Trial(steps, gap(steps, members));
       planAt = view.now() + MEASURE_MILLIS;
