@@ -4,6 +4,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.querator.chaos.fault.FaultKind;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
@@ -27,6 +30,34 @@ final class WorkloadsIT {
     JsonNode report = run("--load 0 --orders 1200 --pgpool --topic" + KILLS);
 
     assertThat(report.requiredAt("/orders/pushed")).isNotEmpty();
+  }
+
+  @Test
+  void accountsForEveryItemWhileAnOperatorRecreatesQueues() throws Exception {
+    JsonNode report = run("--load 0 --deletions 40" + KILLS);
+
+    assertThat(report.requiredAt("/operator/recreations").asInt()).isGreaterThanOrEqualTo(40);
+    assertThat(report.requiredAt("/operator/items").asInt()).isPositive();
+  }
+
+  @Test
+  void keepsItemsWhilePartitionsAreSwappedDuringFaults() throws Exception {
+    Path report = Path.of("target", "swaps");
+    System.setProperty("querator.swap-millis", "1000");
+    try {
+      run("--load 25 --report " + report);
+    } finally {
+      System.clearProperty("querator.swap-millis");
+    }
+
+    long swaps = 0;
+    for (String node : List.of("n1", "n2", "n3")) {
+      swaps +=
+          Files.readAllLines(report.resolve("nodes", node + ".log")).stream()
+              .filter(line -> line.contains("swapping partitions"))
+              .count();
+    }
+    assertThat(swaps).isGreaterThanOrEqualTo(5);
   }
 
   /// Such a run continues until it has made each mistake once.

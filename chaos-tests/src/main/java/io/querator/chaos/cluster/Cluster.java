@@ -59,6 +59,10 @@ public final class Cluster implements AutoCloseable {
   private static final Duration ASK = Duration.ofSeconds(1);
   private static final int SECRET_BYTES = 16;
   private static final int RAFT_FILE_BYTES = 1_024;
+
+  /// If this process has the property, the nodes get it too, and keep swapping partitions.
+  private static final String SWAP_MILLIS = "querator.swap-millis";
+
   private static final String FIRST = "first";
   private static final String SECOND = "second";
   private static final String FENCED = "queue_commits_fenced_total";
@@ -376,6 +380,9 @@ public final class Cluster implements AutoCloseable {
     List<String> options = new ArrayList<>();
     if (ages) {
       options.add("-Dquerator.raft-file-bytes=" + RAFT_FILE_BYTES);
+    }
+    if (System.getProperty(SWAP_MILLIS) instanceof String millis) {
+      options.add("-D" + SWAP_MILLIS + "=" + millis);
     }
     if (features.contains(NodeFeature.DEBUG_PORTS)) {
       debugPorts.put(name, new DebugPort(processes.freePort()));
