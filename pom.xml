@@ -817,7 +817,6 @@
         <integration-test.tags>any() | none()</integration-test.tags>
         <excludedGroups>packages</excludedGroups>
         <querator.seeds>all</querator.seeds>
-        <integration-test.processes>2</integration-test.processes>
         <test.timeout>30m</test.timeout>
         <test.process.seconds>5400</test.process.seconds>
       </properties>

@@ -17,8 +17,8 @@ enum Stage {
   COMPATIBILITY("bin/check-compatibility"),
   CHAOS(tagged("chaos")),
 
-  /// Most of these tests wait, so two classes run at once. Those that are tagged `timed`, and those
-  /// of a module that sets `integration-test.processes` to 1, run alone.
+  /// Most of these tests wait, so several classes run at once. Those that are tagged `timed`, and
+  /// those of a module that sets `integration-test.processes` to 1, run alone.
   LONG(tagged("long") + " -DexcludedGroups=packages,soak"),
 
   PACKAGES("deploy/packaging/test -Dintegration-test.tags=packages"),
