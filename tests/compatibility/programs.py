@@ -65,7 +65,7 @@ def python_hosts(release: Release) -> str:
     run(python, "-m", "venv", "--without-pip", venv)
     run(
         *(sys.executable, "-m", "pip", "--python", venv, "install", "--quiet", "--no-compile"),
-        *(".[django,otel]", "psycopg[binary]", "--requirement", "tests/hosts/requirements.txt"),
+        *(".[django,otel]", "psycopg[binary]", "sqlalchemy", "--requirement", "tests/hosts/requirements.txt"),
         cwd=ROOT / "sdk/python",
         env={"PIP_CONSTRAINT": constraints, "PIP_BUILD_CONSTRAINT": constraints},
     )
