@@ -141,7 +141,10 @@ final class RedriveRun {
         spare -= batch.size();
         yield LATER;
       }
-      case Outcome.NotExecuted<Redriven> _, Outcome.Refused<Redriven> _ -> LATER;
+      case Outcome.NotExecuted<Redriven> _, Outcome.Refused<Redriven> _ -> {
+        releaseSpare();
+        yield LATER;
+      }
     };
   }
 
@@ -177,6 +180,17 @@ final class RedriveRun {
       progress = recorded.after();
     }
     return recorded != null;
+  }
+
+  /// Takes the unsent items out of the count. The partition may be moving to another node, which
+  /// would count them again.
+  private void releaseSpare() {
+    int unsent = spare;
+    spare = 0; // An update with an unknown outcome must not be repeated.
+    Update recorded = records.update(queue.name(), redrive, now -> now.moved(now.moved() - unsent));
+    if (recorded != null) {
+      progress = recorded.after();
+    }
   }
 
   /// Returns the progress after this partition is finished: the redrive moves on to the next

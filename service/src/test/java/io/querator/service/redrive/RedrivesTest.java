@@ -26,9 +26,11 @@ import io.querator.storage.OpenResult.Opened;
 import io.querator.storage.PartitionKey;
 import io.querator.storage.PartitionStore;
 import io.querator.storage.StorageException;
+import io.querator.storage.catalog.Catalogue;
 import io.querator.storage.catalog.FailureHandler;
 import io.querator.storage.catalog.KeepRule;
 import io.querator.storage.catalog.QueueDefinition.Pause;
+import io.querator.storage.catalog.QueueRecord;
 import io.querator.storage.catalog.Redrive;
 import io.querator.storage.catalog.Redrive.Kept;
 import io.querator.storage.catalog.Redrive.Progress;
@@ -47,6 +49,8 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.UUID;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.function.LongConsumer;
 import java.util.stream.IntStream;
 import org.awaitility.Awaitility;
 import org.jspecify.annotations.Nullable;
@@ -60,8 +64,9 @@ import org.junit.jupiter.api.Test;
 class RedrivesTest {
   private volatile @Nullable PartitionKey down;
   private volatile @Nullable PartitionKey unreadable;
+  private volatile LongConsumer onCounted = _ -> {};
   private final TestService service =
-      new TestService(List.of(new Storage("default", store(), 1)), new MemoryCatalogue()).started();
+      new TestService(List.of(new Storage("default", store(), 1)), catalogue()).started();
 
   @BeforeEach
   void makeQueues() {
@@ -199,6 +204,25 @@ class RedrivesTest {
 
     assertThat(progress.moved()).as("5 in all").isEqualTo(5);
     assertThat(payloads("orders", 2)).containsExactly("a", "b");
+  }
+
+  @Test
+  void doesNotCountItemsWhosePartitionClosedBeforeTheyWereSent() {
+    service.produceInto(service.find("dead"), 0, "a");
+    PartitionSlot slot = service.find("dead").partitions().getFirst();
+    List<Long> counts = new CopyOnWriteArrayList<>();
+    onCounted =
+        moved -> {
+          counts.add(moved);
+          if (moved == 1) {
+            slot.close(Outcome.Reason.MOVED).join();
+          }
+        };
+
+    start(redrive("orders", null, 0, 0));
+
+    Awaitility.await().untilAsserted(() -> assertThat(counts).containsSequence(1L, 0L));
+    assertThat(total("orders")).isZero();
   }
 
   @Test
@@ -341,7 +365,24 @@ class RedrivesTest {
   }
 
   /// A store in which nothing can be written to the partition [#down], and no rows can be looked up
-  /// in the partition [#unreadable].
+  /// in the partition [#unreadable]. Reports the count of each redrive that is stored.
+  private Catalogue catalogue() {
+    Catalogue real = new MemoryCatalogue();
+    return (Catalogue)
+        Proxy.newProxyInstance(
+            getClass().getClassLoader(),
+            new Class<?>[] {Catalogue.class},
+            (_, method, arguments) -> {
+              Object result = method.invoke(real, arguments);
+              if (method.getName().equals("replace")
+                  && arguments[0] instanceof QueueRecord record
+                  && record.definition().redrive() instanceof Redrive stored) {
+                onCounted.accept(stored.progress().moved());
+              }
+              return result;
+            });
+  }
+
   private PartitionStore store() {
     PartitionStore store = new MemoryPartitionStore(InstantSource.system());
     InvocationHandler handler =
