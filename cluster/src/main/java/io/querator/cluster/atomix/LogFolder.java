@@ -83,6 +83,8 @@ record LogFolder(Path path, int fileBytes) {
         .withMaxSegmentSize(fileBytes)
         .withMaxEntrySize(entryBytes())
         .withFlushOnCommit(true)
+        // Atomix would otherwise not compact while more than 100 commands arrive per second.
+        .withDynamicCompaction(false)
         .build();
   }
 

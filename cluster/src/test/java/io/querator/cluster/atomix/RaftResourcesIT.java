@@ -103,7 +103,7 @@ final class RaftResourcesIT {
       try {
         new AgeingSeeds().run(Path.of(arguments[0]));
       } catch (RuntimeException e) {
-        System.err.println(e);
+        e.printStackTrace();
         System.exit(1);
       }
       System.exit(0);
