@@ -42,6 +42,7 @@ final class RerunPlan {
           "querator:stray",
           "querator:unreached",
           "querator:accepted",
+          "querator:places",
           "django.tasks");
 
   private static final int NAME_BYTES_MAX = 256;
