@@ -227,16 +227,19 @@ function ofStorages(notices) {
 
 /**
  * Findings about queues make one problem for each cause. Other findings make one for each remedy, because each node puts its own
- * figures into the cause.
+ * figures into the cause. A node's wrong clock disagrees with every storage, but is one problem.
  *
- * @param {NodeFinding[]} findings
- * @returns {Problem[]}
+ * @param {NodeFinding} one
  */
+const subject = one => `${one.kind} ${REPEATS[one.kind] === 'clock' ? '' : one.storage} ${one.queue_name ? one.cause : one.remedy}`;
+
+/** @param {NodeFinding[]} findings @returns {Problem[]} */
 export const ofFindings = findings =>
-  [...Map.groupBy(findings, one => `${one.kind} ${one.storage} ${one.queue_name ? one.cause : one.remedy}`).values()].slice(0, FINDINGS_MAX).map(alike => {
-    const [{ kind, critical, storage, remedy }] = alike;
+  [...Map.groupBy(findings, subject).values()].slice(0, FINDINGS_MAX).map(alike => {
+    const [{ kind, critical, remedy }] = alike;
+    const storages = few(alike.flatMap(one => one.storage ?? []));
     const causes = [...Map.groupBy(alike, one => one.cause)].map(([cause, some]) => `Seen by ${few(some.map(one => one.node))}. ${cause}`);
-    const places = few(alike.flatMap(({ queue_name, partition = 0 }) => (queue_name ? queue_name + (partition < 0 ? '' : `/${partition}`) : []))) || storage;
+    const places = few(alike.flatMap(({ queue_name, partition = 0 }) => (queue_name ? queue_name + (partition < 0 ? '' : `/${partition}`) : []))) || storages;
     return {
       state: critical ? 'dead' : 'warn',
       title: kind[0].toUpperCase() + kind.slice(1).replaceAll('_', ' ') + (places ? `: ${places}` : ''),

@@ -116,6 +116,7 @@ final class DashboardLoadIT {
       ArrayNode findings = page.putArray("findings");
       finding(findings, "clock_skew", "a", "The clock is 60s behind.").put("storage", "main");
       finding(findings, "clock_skew", "b", "The clock is 61s behind.").put("storage", "main");
+      finding(findings, "clock_skew", "b", "The clock is 61s behind.").put("storage", "second");
       page.putArray("storage_notices")
           .addObject()
           .put("notice", "clock")
