@@ -110,9 +110,17 @@ final class LeaseCommands {
     }
   }
 
-  /// Returns the leased item with this id, or null.
+  /// Returns the leased item with this id, or null. In the second case the turn commits, because a
+  /// newer owner may have granted the lease while this one has not learned of its replacement.
   private @Nullable ItemHead find(ItemId id) {
-    return id.partition().equals(memory.key()) ? memory.leases.find(id) : null;
+    if (!id.partition().equals(memory.key())) {
+      return null;
+    }
+    ItemHead head = memory.leases.find(id);
+    if (head == null) {
+      turn.proveOwnership();
+    }
+    return head;
   }
 
   private void complete(List<ItemId> ids, Map<ItemId, Completion> completions) {
