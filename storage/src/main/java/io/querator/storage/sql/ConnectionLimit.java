@@ -1,11 +1,11 @@
 package io.querator.storage.sql;
 
+import io.querator.storage.alarm.Sleep;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
-import java.util.concurrent.locks.LockSupport;
 import java.util.concurrent.locks.ReentrantLock;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -75,7 +75,7 @@ final class ConnectionLimit {
         }
         warn(e);
         releases.forEach(Runnable::run);
-        LockSupport.parkNanos(PAUSE.toNanos());
+        Sleep.forDuration(PAUSE);
       }
     }
   }
