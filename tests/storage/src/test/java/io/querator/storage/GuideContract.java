@@ -67,9 +67,6 @@ public abstract class GuideContract {
   /// The schema or database that has the tables.
   protected abstract String schema();
 
-  /// What [#looks] shows of the time when an item was made.
-  protected abstract String createdAt();
-
   /// The statements in the blocks of SQL of a section, without their semicolons.
   ///
   /// @param page in `docs/operations/databases`
@@ -94,7 +91,7 @@ public abstract class GuideContract {
     }
   }
 
-  private static String execute(Connection connection, String sql) throws SQLException {
+  protected static String execute(Connection connection, String sql) throws SQLException {
     try (Statement statement = connection.createStatement()) {
       if (!statement.execute(sql)) {
         return "";
@@ -222,7 +219,7 @@ public abstract class GuideContract {
       assertThat(shown.toString())
           .contains("orders 0 " + key + " default ACTIVE")
           .contains("welcome-email user-3 json hello")
-          .contains(createdAt())
+          .contains("2026-03-29 00:59:59.999998")
           .contains("client-4");
     }
   }

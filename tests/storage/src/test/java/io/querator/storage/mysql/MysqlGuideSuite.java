@@ -101,11 +101,6 @@ abstract class MysqlGuideSuite extends GuideContract {
     execute("DROP DATABASE IF EXISTS " + database.name() + "_views");
   }
 
-  @Override
-  protected String createdAt() {
-    return "2026-03-29 00:59:59.999998";
-  }
-
   @Test
   void withoutThemItSaysWhatIsMissing() throws Exception {
     prepare();

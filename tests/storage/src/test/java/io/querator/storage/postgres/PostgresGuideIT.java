@@ -61,9 +61,12 @@ final class PostgresGuideIT extends GuideContract {
         null);
   }
 
+  /// The driver gives a session the JVM's time zone, which another test changes for a moment.
   @Override
   protected Connection connect() throws SQLException {
-    return database.connect();
+    Connection connection = database.connect();
+    execute(connection, "SET TIME ZONE 'UTC'");
+    return connection;
   }
 
   @Override
@@ -118,11 +121,6 @@ final class PostgresGuideIT extends GuideContract {
       assertThat(execute("SELECT count(*) FROM querator.item WHERE queue = 'orders'"))
           .isEqualTo("7 ");
     }
-  }
-
-  @Override
-  protected String createdAt() {
-    return ":59:59.999998";
   }
 
   /// The role makes the schema, and may no longer do so after that.
