@@ -134,6 +134,15 @@ public final class CheckpointTurn {
 
   /// Executes a request, and returns the type of result that it declares.
   public Object answer(CheckpointRequest<?> request) {
+    Object result = execute(request);
+    if (result == WriteResult.Refused.OUTDATED_ID || Optional.empty().equals(result)) {
+      // A newer owner may know the id, while this one has not learned of its replacement.
+      turn.proveOwnership();
+    }
+    return result;
+  }
+
+  private Object execute(CheckpointRequest<?> request) {
     return switch (request) {
       case CheckpointRequest.Write write ->
           isFromEarlierLease(write) ? WriteResult.Refused.OUTDATED_ID : write(write);
