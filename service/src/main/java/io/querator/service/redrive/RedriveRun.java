@@ -37,6 +37,10 @@ final class RedriveRun {
 
   private static final Duration LATER = Duration.ofSeconds(1);
 
+  /// The reasons after which another node continues the redrive.
+  private static final Set<Outcome.Reason> LEAVING =
+      Set.of(Outcome.Reason.MOVED, Outcome.Reason.SHUTDOWN, Outcome.Reason.LEFT);
+
   private final ServedQueue queue;
   private final PartitionSlot slot;
   private final Redrive redrive;
@@ -132,6 +136,7 @@ final class RedriveRun {
       case Outcome.Done<Redriven>(var done) -> {
         spare -= done.sent();
         search.passed(found);
+        releaseSpare();
         yield redrive.rate() == 0
             ? SOON
             : Duration.ofSeconds(1).multipliedBy(done.sent()).dividedBy(redrive.rate());
@@ -141,10 +146,12 @@ final class RedriveRun {
         spare -= batch.size();
         yield LATER;
       }
-      case Outcome.NotExecuted<Redriven> _, Outcome.Refused<Redriven> _ -> {
+      case Outcome.NotExecuted<Redriven>(var reason) when LEAVING.contains(reason) -> {
         releaseSpare();
         yield LATER;
       }
+      // The next batch uses the count. Taking it back would fail too if the database is down.
+      case Outcome.NotExecuted<Redriven> _, Outcome.Refused<Redriven> _ -> LATER;
     };
   }
 
@@ -182,10 +189,13 @@ final class RedriveRun {
     return recorded != null;
   }
 
-  /// Takes the unsent items out of the count. The partition may be moving to another node, which
-  /// would count them again.
+  /// Takes the unsent items out of the count, because a node that takes over would count them
+  /// again.
   private void releaseSpare() {
     int unsent = spare;
+    if (unsent == 0) {
+      return;
+    }
     spare = 0; // An update with an unknown outcome must not be repeated.
     Update recorded = records.update(queue.name(), redrive, now -> now.moved(now.moved() - unsent));
     if (recorded != null) {

@@ -50,6 +50,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.UUID;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.LongConsumer;
 import java.util.stream.IntStream;
 import org.awaitility.Awaitility;
@@ -65,6 +66,11 @@ class RedrivesTest {
   private volatile @Nullable PartitionKey down;
   private volatile @Nullable PartitionKey unreadable;
   private volatile LongConsumer onCounted = _ -> {};
+  private final AtomicInteger refusedCommits = new AtomicInteger();
+
+  /// This thread cannot read the catalogue.
+  private volatile @Nullable Thread cutOff;
+
   private final TestService service =
       new TestService(List.of(new Storage("default", store(), 1)), catalogue()).started();
 
@@ -226,6 +232,28 @@ class RedrivesTest {
   }
 
   @Test
+  void sendsACountedBatchAfterAnOutageOfTheDatabase() {
+    service.produceInto(service.find("dead"), 0, "a");
+    PartitionSlot slot = service.find("dead").partitions().getFirst();
+    onCounted =
+        _ -> {
+          onCounted = _ -> {};
+          cutOff = Thread.currentThread();
+          down = slot.key();
+        };
+
+    start(redrive("orders", null, 1, 0));
+    // The store keeps refusing for long enough that the redrive learns of it.
+    Awaitility.await().during(Duration.ofMillis(500)).until(() -> refusedCommits.get() > 0);
+    cutOff = null;
+    down = null;
+
+    Awaitility.await().until(() -> !now().isRunning());
+    assertThat(now().progress().moved()).isOne();
+    assertThat(total("orders")).isOne();
+  }
+
+  @Test
   void sendsSoManyItemsASecondUntilItIsStopped() {
     deadLetter(
         "orders", "", IntStream.range(0, 20).mapToObj(i -> "item " + i).toArray(String[]::new));
@@ -364,8 +392,7 @@ class RedrivesTest {
     assertThat(payloads("orders", 1)).containsExactly("a");
   }
 
-  /// A store in which nothing can be written to the partition [#down], and no rows can be looked up
-  /// in the partition [#unreadable]. Reports the count of each redrive that is stored.
+  /// Reports the count of each redrive that is stored.
   private Catalogue catalogue() {
     Catalogue real = new MemoryCatalogue();
     return (Catalogue)
@@ -373,6 +400,9 @@ class RedrivesTest {
             getClass().getClassLoader(),
             new Class<?>[] {Catalogue.class},
             (_, method, arguments) -> {
+              if (Thread.currentThread().equals(cutOff) && method.getName().equals("queue")) {
+                throw new StorageException.Unavailable("the test has broken the catalogue", null);
+              }
               Object result = method.invoke(real, arguments);
               if (method.getName().equals("replace")
                   && arguments[0] instanceof QueueRecord record
@@ -383,6 +413,8 @@ class RedrivesTest {
             });
   }
 
+  /// A store in which nothing can be written to the partition [#down], and no rows can be looked up
+  /// in the partition [#unreadable].
   private PartitionStore store() {
     PartitionStore store = new MemoryPartitionStore(InstantSource.system());
     InvocationHandler handler =
@@ -390,6 +422,7 @@ class RedrivesTest {
           if (method.getName().equals("commit")
               && ((List<?>) arguments[0]).getFirst() instanceof Batch batch
               && batch.partition().key().equals(down)) {
+            refusedCommits.incrementAndGet();
             return List.of(new CommitResult.Unavailable(false));
           }
           if (method.getName().equals("heads")
