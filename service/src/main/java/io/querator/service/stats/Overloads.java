@@ -120,7 +120,7 @@ final class Overloads {
         "Node %s uses %d%% of its CPU.".formatted(node.value(), Math.round(100 * load.use()))
             + (queues.isEmpty() ? "" : " Its busiest queues: " + queues),
         hasSpareCapacity(loads)
-            ? "The cluster moves busy partitions to nodes with spare capacity, unless cluster.balance-load is off. If this lasts, check that clients spread their connections over all nodes."
+            ? "The cluster moves busy partitions to nodes with spare capacity, unless cluster.balance-load is off. If the use stays above 85%, check that clients spread their connections over all nodes."
             : "Add a node, or give the nodes more CPU.");
   }
 }
