@@ -30,11 +30,15 @@ public final class SwapPolicy {
   /// A swapped partition stays on its node for this long.
   static final long PINNED_MILLIS = 300_000;
 
-  /// After this long without a handover, a plan needs [#REST_MARGIN]. Otherwise, noise would sooner
-  /// or later carry a steady load across a threshold that it is close to.
+  /// After this long without a handover or a change of load, a plan needs [#REST_MARGIN].
+  /// Otherwise, noise would sooner or later carry a steady load across a threshold that it is close
+  /// to.
   private static final long REST_MILLIS = 2 * PINNED_MILLIS;
 
   private static final double REST_MARGIN = 0.05;
+
+  /// The load has changed if a node's use has changed by more than this.
+  private static final double CHANGE_MIN = 2 * SwapPlanner.GAIN_MIN;
 
   private static final long POSTPONED_MAX_MILLIS = 2 * MEASURE_MILLIS;
   private static final long PLAN_INTERVAL_MILLIS = 5_000;
@@ -51,7 +55,11 @@ public final class SwapPolicy {
   private final Deque<Step> planned = new ArrayDeque<>();
   private @Nullable Trial trial;
   private long moves = -1;
-  private long movedAt;
+
+  /// The loads at [#restingSince], or none after a handover.
+  private Map<NodeId, NodeLoad> resting = Map.of();
+
+  private long restingSince;
 
   /// When the planner was last asked, or when this term began.
   private long plannedAt;
@@ -81,7 +89,7 @@ public final class SwapPolicy {
     if (view.moves() != moves) {
       plannedAt = moves < 0 ? now : plannedAt;
       moves = view.moves();
-      movedAt = now;
+      resting = Map.of();
       // Deleted queues can cause handovers all the time, which must not prevent every plan.
       long measured = Math.min(now + MEASURE_MILLIS, plannedAt + POSTPONED_MAX_MILLIS);
       planAt = Math.max(planAt, forcedMillis > 0 ? now + forcedMillis : measured);
@@ -133,13 +141,25 @@ public final class SwapPolicy {
       }
     }
     pinnedUntil.values().removeIf(until -> until <= view.now());
-    double margin = view.now() - movedAt < REST_MILLIS ? 0 : REST_MARGIN;
+    double margin = margin(members, view.now());
     List<Step> steps = SwapPlanner.plan(members, view.partitions(), pinnedUntil.keySet(), margin);
     if (!steps.isEmpty()) {
       trial = new Trial(steps, gap(steps, members));
       planAt = view.now() + MEASURE_MILLIS;
     }
     return steps;
+  }
+
+  private double margin(Map<NodeId, NodeLoad> members, long now) {
+    boolean steady =
+        resting.keySet().equals(members.keySet())
+            && members.keySet().stream()
+                .allMatch(node -> Math.abs(use(members, node) - use(resting, node)) <= CHANGE_MIN);
+    if (!steady) {
+      resting = members;
+      restingSince = now;
+    }
+    return now - restingSince < REST_MILLIS ? 0 : REST_MARGIN;
   }
 
   /// Returns by how much the relieved node's use differs from that of the other nodes, on average.

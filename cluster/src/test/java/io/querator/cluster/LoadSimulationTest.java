@@ -128,6 +128,19 @@ final class LoadSimulationTest {
   }
 
   @Test
+  void spreadsALoadThatArrivesAfterAQuietTime() {
+    simulate(cluster -> {
+      cluster.run(ofMinutes(11));
+      cluster.busy(A, 4, 0.6);
+      List.of(B, C).forEach(node -> cluster.busy(node, 1, 0.6));
+
+      cluster.run(ofMinutes(5));
+
+      assertThat(cluster.throughput()).isGreaterThan(0.8 * 3);
+    });
+  }
+
+  @Test
   void givesALargerNodeMoreWork() {
     simulate(cluster -> {
       cluster.add(C, 4);
