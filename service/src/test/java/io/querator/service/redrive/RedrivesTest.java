@@ -236,10 +236,11 @@ class RedrivesTest {
     service.produceInto(service.find("dead"), 0, "a");
     PartitionSlot slot = service.find("dead").partitions().getFirst();
     onCounted =
-        _ -> {
-          onCounted = _ -> {};
-          cutOff = Thread.currentThread();
-          down = slot.key();
+        moved -> {
+          if (moved == 1 && refusedCommits.get() == 0) {
+            cutOff = Thread.currentThread();
+            down = slot.key();
+          }
         };
 
     start(redrive("orders", null, 1, 0));
