@@ -7,6 +7,7 @@ import io.querator.queue.RemovalCommand.RedriveItem;
 import io.querator.queue.RemovalCommand.Redriven;
 import io.querator.queue.time.NodeClock;
 import io.querator.service.ServedQueue;
+import io.querator.service.ownership.OwnerTask;
 import io.querator.service.redrive.RedriveRecords.Update;
 import io.querator.service.routing.PartitionSlot;
 import io.querator.storage.Micros;
@@ -17,8 +18,11 @@ import io.querator.storage.catalog.Redrive.Progress;
 import io.querator.storage.state.redrive.RefusedResumes;
 import java.time.Duration;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /// Redrives one partition of a dead-letter queue, on the node that owns it. Used by one thread at a
 /// time.
@@ -27,7 +31,7 @@ import org.jspecify.annotations.Nullable;
 /// for a queue that is unavailable or paused stay where they are until that queue accepts items
 /// again. Each batch is counted in the catalogue before it is sent, so that a node that takes over
 /// never exceeds the redrive's `max`.
-final class RedriveRun {
+final class RedriveRun implements OwnerTask.Job {
   private static final int BATCH = 1_000;
   private static final Duration TIMEOUT = Duration.ofSeconds(10);
   private static final Duration SOON = Duration.ofMillis(20);
@@ -37,9 +41,7 @@ final class RedriveRun {
 
   private static final Duration LATER = Duration.ofSeconds(1);
 
-  /// The reasons after which another node continues the redrive.
-  private static final Set<Outcome.Reason> LEAVING =
-      Set.of(Outcome.Reason.MOVED, Outcome.Reason.SHUTDOWN, Outcome.Reason.LEFT);
+  private static final Logger log = LoggerFactory.getLogger(RedriveRun.class);
 
   private final ServedQueue queue;
   private final PartitionSlot slot;
@@ -69,22 +71,42 @@ final class RedriveRun {
     progress = redrive.progress();
   }
 
-  /// Executes the next step, and blocks.
-  ///
-  /// @return how long to wait before the following step, or null if this run has ended
-  @Nullable Duration step() {
-    Redrive now = queue.record().definition().redrive();
-    boolean wanted = now != null && now.id().equals(redrive.id()) && now.isRunning();
-    if (!wanted || queue.isClosed() || !slot.isServedHere()) {
-      return null;
+  @Override
+  public Optional<Duration> step() {
+    if (!isWanted()) {
+      return Optional.empty();
     }
     try {
-      return advance();
+      return Optional.ofNullable(advance());
     } catch (StorageException.Unavailable | StorageException.Fenced e) {
-      return LATER;
+      return Optional.of(LATER);
     }
   }
 
+  /// Takes the unsent items out of the count, because the next run would count them again.
+  @Override
+  public void stop() {
+    if (spare == 0) {
+      return;
+    }
+    try {
+      var _ = records.update(queue.name(), redrive, now -> now.moved(now.moved() - spare));
+    } catch (StorageException e) {
+      log.atWarn()
+          .addKeyValue("queue", queue.name())
+          .addKeyValue("items", spare)
+          .setCause(e)
+          .log("a redrive may report unsent items as moved, and end before its max");
+    }
+  }
+
+  private boolean isWanted() {
+    Redrive now = queue.record().definition().redrive();
+    boolean isRunning = now != null && now.id().equals(redrive.id()) && now.isRunning();
+    return isRunning && !queue.isClosed() && slot.isServedHere();
+  }
+
+  /// Returns how long to wait before the next step, or null if this run has ended.
   private @Nullable Duration advance() {
     if (!(send(List.of()) instanceof Outcome.Done<Redriven>(var before))) {
       return LATER;
@@ -129,14 +151,13 @@ final class RedriveRun {
     return null;
   }
 
-  private Duration send(RedriveSearch.Found found) {
+  private @Nullable Duration send(RedriveSearch.Found found) {
     // The batch shrinks if the redrive's `max` has been reached in the meantime.
     List<RedriveItem> batch = found.batch().subList(0, Math.min(spare, found.batch().size()));
     return switch (send(batch)) {
       case Outcome.Done<Redriven>(var done) -> {
         spare -= done.sent();
         search.passed(found);
-        releaseSpare();
         yield redrive.rate() == 0
             ? SOON
             : Duration.ofSeconds(1).multipliedBy(done.sent()).dividedBy(redrive.rate());
@@ -146,12 +167,9 @@ final class RedriveRun {
         spare -= batch.size();
         yield LATER;
       }
-      case Outcome.NotExecuted<Redriven>(var reason) when LEAVING.contains(reason) -> {
-        releaseSpare();
-        yield LATER;
-      }
-      // The next batch uses the count. Taking it back would fail too if the database is down.
-      case Outcome.NotExecuted<Redriven> _, Outcome.Refused<Redriven> _ -> LATER;
+      // If the partition is moving, its count must be right before the next owner reads it.
+      case Outcome.NotExecuted<Redriven> _, Outcome.Refused<Redriven> _ ->
+          isWanted() ? LATER : null;
     };
   }
 
@@ -187,20 +205,6 @@ final class RedriveRun {
       progress = recorded.after();
     }
     return recorded != null;
-  }
-
-  /// Takes the unsent items out of the count, because a node that takes over would count them
-  /// again.
-  private void releaseSpare() {
-    int unsent = spare;
-    if (unsent == 0) {
-      return;
-    }
-    spare = 0; // An update with an unknown outcome must not be repeated.
-    Update recorded = records.update(queue.name(), redrive, now -> now.moved(now.moved() - unsent));
-    if (recorded != null) {
-      progress = recorded.after();
-    }
   }
 
   /// Returns the progress after this partition is finished: the redrive moves on to the next

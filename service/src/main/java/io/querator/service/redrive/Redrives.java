@@ -16,7 +16,6 @@ import io.querator.storage.Micros;
 import io.querator.storage.catalog.Redrive;
 import java.time.Duration;
 import java.util.List;
-import java.util.Optional;
 
 /// Runs the redrives that are recorded in the definitions of dead-letter queues. A redrive moves
 /// items from a dead-letter queue back to other queues.
@@ -63,8 +62,7 @@ public record Redrives(
         new RedriveFilter(queues, admission, clock.calendar(), queue.name(), redrive);
     RedriveSearch search =
         new RedriveSearch(queue, slot, filter, items, new HandlerCheck(queues, jobs, clock));
-    RedriveRun run = new RedriveRun(queue, slot, redrive, search, records, clock);
-    return () -> Optional.ofNullable(run.step());
+    return new RedriveRun(queue, slot, redrive, search, records, clock);
   }
 
   /// Returns the partition with the index `from`, or the next higher one if it has been dropped. If

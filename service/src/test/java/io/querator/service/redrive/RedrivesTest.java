@@ -232,6 +232,27 @@ class RedrivesTest {
   }
 
   @Test
+  void doesNotCountItemsWhosePartitionMovedAfterAFailedCommit() {
+    service.produceInto(service.find("dead"), 0, "a");
+    PartitionSlot slot = service.find("dead").partitions().getFirst();
+    List<Long> counts = new CopyOnWriteArrayList<>();
+    onCounted =
+        moved -> {
+          counts.add(moved);
+          if (moved == 1) {
+            down = slot.key();
+          }
+        };
+
+    start(redrive("orders", null, 0, 0));
+    Awaitility.await().until(() -> refusedCommits.get() > 0);
+    slot.close(Outcome.Reason.MOVED).join();
+
+    Awaitility.await().untilAsserted(() -> assertThat(counts).containsSequence(1L, 0L));
+    assertThat(total("orders")).isZero();
+  }
+
+  @Test
   void sendsACountedBatchAfterAnOutageOfTheDatabase() {
     service.produceInto(service.find("dead"), 0, "a");
     PartitionSlot slot = service.find("dead").partitions().getFirst();
