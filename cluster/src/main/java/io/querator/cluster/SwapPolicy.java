@@ -129,6 +129,7 @@ public final class SwapPolicy {
   }
 
   private List<Step> plan(OwnershipView view, Map<NodeId, NodeLoad> members) {
+    double margin = margin(members, view.now());
     Trial last = trial;
     trial = null;
     if (last != null) {
@@ -141,7 +142,6 @@ public final class SwapPolicy {
       }
     }
     pinnedUntil.values().removeIf(until -> until <= view.now());
-    double margin = margin(members, view.now());
     List<Step> steps = SwapPlanner.plan(members, view.partitions(), pinnedUntil.keySet(), margin);
     if (!steps.isEmpty()) {
       trial = new Trial(steps, gap(steps, members));

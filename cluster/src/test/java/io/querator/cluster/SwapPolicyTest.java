@@ -32,7 +32,7 @@ final class SwapPolicyTest {
     Map<UUID, NodeLoad> loads = Map.of(OF_A, ofA, OF_B, new NodeLoad(1, 0, 0, List.of()));
     List<Long> minutes = new ArrayList<>();
     for (long now = 0; now < 120 * MINUTE; now += 1_000) {
-      if (policy.next(view(now, 0), settled, loads).isPresent()) {
+      if (policy.next(view(now, minutes.size()), settled, loads).isPresent()) {
         minutes.add(now / MINUTE);
       }
     }
@@ -64,7 +64,14 @@ final class SwapPolicyTest {
 
   @Test
   void waitsForWarmNodesAndDoublesThePauseAfterEachUselessSwap() {
-    assertThat(swaps(Set.of(A), OVERLOADED, true)).containsExactly(1L, 3L, 8L, 16L, 33L, 65L);
+    assertThat(swaps(Set.of(A), OVERLOADED, true)).containsExactly(1L, 3L, 8L, 16L, 33L, 66L);
+  }
+
+  @Test
+  void givesUpOnASteadyLoadThatIsCloseToTheThreshold() {
+    NodeLoad close = new NodeLoad(1, 0.83, OVERLOADED.busy(), OVERLOADED.partitions());
+
+    assertThat(swaps(Set.of(A), close, true)).containsExactly(1L, 3L, 8L, 16L);
   }
 
   @Test
