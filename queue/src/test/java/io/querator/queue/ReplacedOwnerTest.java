@@ -9,7 +9,6 @@ import io.querator.queue.LeaseCommand.Extend;
 import io.querator.queue.LeaseCommand.Release;
 import io.querator.queue.LeaseCommand.Retry;
 import io.querator.queue.LeaseCommand.RetryItem;
-import io.querator.queue.checkpoint.CheckpointRequest.IndexOfLeased;
 import io.querator.queue.checkpoint.CheckpointRequest.Write;
 import io.querator.storage.BatchBuilder;
 import io.querator.storage.TurnToken;
@@ -31,8 +30,7 @@ final class ReplacedOwnerTest {
         id -> new Release(List.of(id), 0),
         id -> new Extend(List.of(id), 1_000_000),
         id -> new CheckLeases(List.of(id)),
-        id -> new Checkpoints<>(new Write(id, step, false)),
-        id -> new Checkpoints<>(new IndexOfLeased(id)));
+        id -> new Checkpoints<>(new Write(id, step, false)));
   }
 
   @ParameterizedTest

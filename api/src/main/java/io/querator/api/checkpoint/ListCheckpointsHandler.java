@@ -30,7 +30,6 @@ import io.querator.service.job.Job;
 import io.querator.service.job.PartitionJobs;
 import io.querator.service.routing.PartitionSlot;
 import io.querator.storage.Epoch;
-import io.querator.storage.OpenResult.Opened;
 import io.querator.storage.state.checkpoint.CheckpointIndex;
 import io.querator.storage.state.checkpoint.CheckpointRecord;
 import java.time.Duration;
@@ -40,6 +39,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.function.Supplier;
 import java.util.regex.Pattern;
+import org.jspecify.annotations.Nullable;
 
 /// Handles `queue.checkpoints`.
 final class ListCheckpointsHandler
@@ -125,8 +125,7 @@ final class ListCheckpointsHandler
     }
     Reservation memory = queues.memory(queue, context);
     long reserved = memory.bytes();
-    Opened opened = open.opened();
-    var reader = new CheckpointReader(open.store(), opened);
+    var reader = new CheckpointReader(open.store(), open.opened());
     Optional<QueueCheckpointsResponse> page = page(reader, index, request, memory);
     for (int reads = 1; page.isEmpty() && !index.loops().isEmpty() && reads < READS_MAX; reads++) {
       memory.shrinkTo(reserved);
@@ -136,13 +135,19 @@ final class ListCheckpointsHandler
     if (failed != null) {
       failed.checkExists();
     }
-    // A former owner could leave out a step, which the worker would then run again. The owner
-    // itself raises the epoch after a database error, so the epoch in `opened` may be outdated.
-    Epoch current = new Epoch(open.stats().epoch());
-    if (!open.store().superseded(Map.of(opened.key(), current)).isEmpty()) {
+    checkStillOwned(slot, open);
+    return page.orElseThrow(Refusals::notReady);
+  }
+
+  /// A former owner could miss the job, or leave out a step that the worker would then run again.
+  private static void checkStillOwned(PartitionSlot slot, @Nullable Partition open) {
+    // The owner itself raises the epoch after a database error, so that of `opened()` may be old.
+    if (open == null
+        || !open.store()
+            .superseded(Map.of(open.opened().key(), new Epoch(open.stats().epoch())))
+            .isEmpty()) {
       throw new MovedException(slot.index());
     }
-    return page.orElseThrow(Refusals::notReady);
   }
 
   /// Returns empty if a checkpoint has been deleted since `index` was read.
@@ -201,6 +206,7 @@ final class ListCheckpointsHandler
         JobRoutes.value(slot.index(), service.jobs().in(queue, slot, deadline).locate(List.of(id)))
             .get(id);
     if (job == null) {
+      checkStillOwned(slot, slot.partition(deadline));
       throw Refusals.noItem(id.toString());
     }
     return indexOf(queue, slot, job.origin().toString(), deadline);

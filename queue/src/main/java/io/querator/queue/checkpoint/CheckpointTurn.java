@@ -135,7 +135,7 @@ public final class CheckpointTurn {
   /// Executes a request, and returns the type of result that it declares.
   public Object answer(CheckpointRequest<?> request) {
     Object result = execute(request);
-    if (result == WriteResult.Refused.OUTDATED_ID || Optional.empty().equals(result)) {
+    if (result == WriteResult.Refused.OUTDATED_ID) {
       // A newer owner may know the id, while this one has not learned of its replacement.
       turn.proveOwnership();
     }
