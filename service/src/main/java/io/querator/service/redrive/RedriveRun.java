@@ -77,7 +77,8 @@ final class RedriveRun implements OwnerTask.Job {
       return Optional.empty();
     }
     try {
-      return Optional.ofNullable(advance());
+      // If the partition is moving, its count must be right before the next owner reads it.
+      return Optional.ofNullable(advance()).filter(_ -> isWanted());
     } catch (StorageException.Unavailable | StorageException.Fenced e) {
       return Optional.of(LATER);
     }
@@ -151,7 +152,7 @@ final class RedriveRun implements OwnerTask.Job {
     return null;
   }
 
-  private @Nullable Duration send(RedriveSearch.Found found) {
+  private Duration send(RedriveSearch.Found found) {
     // The batch shrinks if the redrive's `max` has been reached in the meantime.
     List<RedriveItem> batch = found.batch().subList(0, Math.min(spare, found.batch().size()));
     return switch (send(batch)) {
@@ -167,9 +168,7 @@ final class RedriveRun implements OwnerTask.Job {
         spare -= batch.size();
         yield LATER;
       }
-      // If the partition is moving, its count must be right before the next owner reads it.
-      case Outcome.NotExecuted<Redriven> _, Outcome.Refused<Redriven> _ ->
-          isWanted() ? LATER : null;
+      case Outcome.NotExecuted<Redriven> _, Outcome.Refused<Redriven> _ -> LATER;
     };
   }
 
