@@ -32,8 +32,12 @@ import org.junit.jupiter.api.parallel.ExecutionMode;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/// Runs `querator bench` from the packaged jar. Most of the time is waiting.
+/// Runs `querator bench` from the packaged jar.
+///
+/// The class runs alone, because its benchmarks use all processors, and each must complete items
+/// within its three seconds.
 @Execution(ExecutionMode.CONCURRENT)
+@Tag("timed")
 @Tag("long")
 final class BenchIT {
   private static final Path JAR = NodeProcess.JAR;
