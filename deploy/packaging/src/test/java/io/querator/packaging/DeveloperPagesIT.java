@@ -3,12 +3,15 @@ package io.querator.packaging;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
+import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /// Runs the printed commands that build the project and generate files, each page in a fresh clone.
+/// It is the module's slowest class, so it starts first.
+@Order(1)
 @Tag("long")
 final class DeveloperPagesIT {
   @TempDir private Path directory;

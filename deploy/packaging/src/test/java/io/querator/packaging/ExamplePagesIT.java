@@ -5,12 +5,14 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.querator.storage.TestPorts;
 import java.io.IOException;
 import java.nio.file.Path;
+import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /// Installs the SDKs and runs the example applications as their READMEs say, in a fresh clone. It
-/// downloads packages from PyPI, npm and Maven Central.
+/// downloads packages from PyPI, npm and Maven Central. That is slow, so it starts early.
+@Order(2)
 @Tag("long")
 final class ExamplePagesIT {
   private static final String VIRTUAL_ENVIRONMENT =

@@ -3,13 +3,11 @@ package io.querator.packaging;
 import io.querator.storage.TestPorts;
 import java.io.IOException;
 import java.nio.file.Path;
-import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /// The manual's first worker, on the launcher and the trimmed runtime that all packages have.
-@Order(1)
 @Tag("long")
 final class TranscriptIT {
   @Test
