@@ -40,6 +40,11 @@ public final class NodeProcess implements AutoCloseable {
   /// have had SIGINT ignored, and a child inherits that. Empty where `env` cannot do it.
   private static final List<String> DEFAULT_SIGNALS = defaultSignals();
 
+  /// A released jar has no startup cache. Its JVM would verify every class at each start, and
+  /// collect the whole heap whenever the loaded classes outgrow the metaspace.
+  private static final List<String> RELEASED_JAR_OPTIONS =
+      List.of("-XX:-BytecodeVerificationRemote", "-XX:MetaspaceSize=128m");
+
   private final Process process;
   private final Process watcher;
   private final Thread reader;
@@ -140,6 +145,9 @@ public final class NodeProcess implements AutoCloseable {
             "--sun-misc-unsafe-memory-access=allow"));
     if (prefix.isEmpty()) {
       command.add(TestPrograms.option());
+    }
+    if (!jar.equals(JAR)) {
+      command.addAll(RELEASED_JAR_OPTIONS);
     }
     command.addAll(ChildNode.cache(jar));
     command.addAll(List.of("-jar", jar.toString()));
