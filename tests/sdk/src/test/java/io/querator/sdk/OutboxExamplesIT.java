@@ -186,6 +186,7 @@ final class OutboxExamplesIT {
     environment.put("COPY", copy.toString());
     environment.put("ROOT", Path.of("../..").toAbsolutePath().toString());
     environment.put("JAVA_HOME", System.getProperty("java.home"));
+    environment.put("JDK_JAVA_OPTIONS", "-XX:TieredStopAtLevel=1 -XX:+UseSerialGC");
     environment.put("PGHOST", "127.0.0.1");
     environment.put("PGPORT", Integer.toString(postgres.port()));
     environment.put("PGDATABASE", EmbeddedPostgres.DATABASE);

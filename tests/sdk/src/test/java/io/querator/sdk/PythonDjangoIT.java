@@ -8,6 +8,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.api.parallel.Execution;
 import org.junit.jupiter.api.parallel.ExecutionMode;
+import org.junit.jupiter.api.parallel.ResourceLock;
 
 /// Runs the tests in `sdk/python/tests/django_tasks`.
 @Order(1)
@@ -15,6 +16,7 @@ import org.junit.jupiter.api.parallel.ExecutionMode;
 @Tag("long")
 final class PythonDjangoIT {
   @Test
+  @ResourceLock("sdk/python/tests")
   void theDjangoBackendPassesItsTypeCheckAndTests(@TempDir Path directory) throws Exception {
     Toolchain.assumePythonForDjango();
 

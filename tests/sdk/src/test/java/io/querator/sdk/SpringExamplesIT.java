@@ -24,6 +24,7 @@ import java.util.regex.Pattern;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -34,8 +35,12 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 /// The Spring Boot examples as packaged applications, built outside the checkout against the Maven
 /// repository of the packages.
+///
+/// The class runs beside the linters and the Python tests. Its own tests run one at a time, because
+/// they share their builds and Maven's local repository.
+@Order(1)
 @Tag("long")
-@Execution(ExecutionMode.SAME_THREAD)
+@Execution(ExecutionMode.CONCURRENT)
 final class SpringExamplesIT {
   /// A version of its own, so that the builds cannot use or replace what the developer has
   /// installed.
@@ -103,6 +108,7 @@ final class SpringExamplesIT {
     "3.5.13, JAVA_25",
     OLDEST_BOOT + ", JAVA_17"
   })
+  @Execution(ExecutionMode.SAME_THREAD)
   void theSpringExampleRejectsABadAddressAndFinishesAMailWhenStopped(String boot, Jdk jdk)
       throws Exception {
     Path jar =
@@ -142,6 +148,7 @@ final class SpringExamplesIT {
   }
 
   @Test
+  @Execution(ExecutionMode.SAME_THREAD)
   void theOldestBootNamesTheDependencyThatItLacks() throws Exception {
     Path copy = build("spring-boot-kotlin", OLDEST_BOOT, "bare", SpringExamplesIT::withoutJackson);
     List<String> command = new ArrayList<>(List.of("sh", "-c", "! \"$@\"", "sh"));
@@ -156,6 +163,7 @@ final class SpringExamplesIT {
   }
 
   @Test
+  @Execution(ExecutionMode.SAME_THREAD)
   void theKotlinExampleRunsAJob() throws Exception {
     Path copy = build("spring-boot-kotlin", NEWEST_BOOT, "plain", pom -> pom);
     List<String> command = new ArrayList<>(Jdk.JAVA_17.java());
