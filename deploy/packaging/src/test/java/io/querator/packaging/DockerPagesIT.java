@@ -52,9 +52,11 @@ final class DockerPagesIT {
   void keepsAnItemThroughTheComposeCommands(String page) throws IOException {
     try (Walkthrough reader = new Walkthrough(DockerPagesIT.class, page, directory)) {
       Shell shell = reader.enterClone().replace("querator_postgres", name + "_postgres").shell();
+      // A new directory in the clone would change the build context, and so rebuild the image.
+      reader.replace("$PWD/backup", directory + "/backup");
       shell.run(
           "sed -i 's/image: querator$/image: " + name + "/' docker-compose.yml",
-          "mkdir backup",
+          "mkdir ../backup",
           "export COMPOSE_PROJECT_NAME=%s QUERATOR_PORT=127.0.0.1:%s HAPROXY_STATS_PORT=%d"
               .formatted(name, reader.address().replace("localhost:", ""), TestPorts.reserve()));
       try {
