@@ -44,7 +44,7 @@
     <integration-test.processes>3</integration-test.processes>
     <!-- Which tests run, by their JUnit tags. CONTRIBUTING.md describes the tags. The profiles below change these two. -->
     <integration-test.tags>basic</integration-test.tags>
-    <excludedGroups>chaos,long,measurement,packages,soak</excludedGroups>
+    <excludedGroups>chaos,faults,long,measurement,packages,soak</excludedGroups>
     <!-- The time limit of each test, and that of a JVM with all its classes. The latter ends a test that ignores its interrupt.
          In both cases, the stacks of all threads are written to the reports. -->
     <test.timeout>15m</test.timeout>
@@ -782,7 +782,7 @@
     <profile>
       <id>core</id>
       <properties>
-        <excludedGroups>slow,chaos,long,measurement,packages,soak</excludedGroups>
+        <excludedGroups>slow,chaos,faults,long,measurement,packages,soak</excludedGroups>
         <integration-test.processes>1</integration-test.processes>
         <maven.antrun.skip>true</maven.antrun.skip>
       </properties>

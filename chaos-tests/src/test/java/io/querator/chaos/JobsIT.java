@@ -17,7 +17,6 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /// Three nodes run sagas, and jobs that are cancelled and redriven, while processes are killed.
-@Tag("long")
 final class JobsIT {
   private static final Path JAR = Path.of("../node/target/querator.jar");
 
@@ -30,6 +29,7 @@ final class JobsIT {
   }
 
   @Test
+  @Tag("faults")
   void keepsCancelsAndCheckpointsWhenTheDatabaseIsKilled() throws Exception {
     Figures figures = run(ONE_FAULT, 60, 30, FaultKind.KILL_DATABASE);
 
@@ -38,6 +38,7 @@ final class JobsIT {
   }
 
   @Test
+  @Tag("soak")
   void settlesAThousandOrdersWhileWorkersNodesAndTheDatabaseAreKilled() throws Exception {
     Figures figures =
         run(
@@ -60,7 +61,7 @@ final class JobsIT {
             null,
             3,
             time,
-            1,
+            Long.getLong("seed", 1),
             List.of(faults),
             Path.of("target", "jobs", "sagas-" + sagas),
             new Jars(JAR, JAR),

@@ -21,7 +21,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 
 /// Three nodes work on PostgreSQL during one lasting fault. `-Dseed=N` chooses other victims and
 /// other seed lists.
-@Tag("long")
+@Tag("soak")
 final class LastingFaultsIT {
   private static final Path JAR = Path.of("../node/target/querator.jar");
 

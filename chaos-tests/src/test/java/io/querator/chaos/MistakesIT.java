@@ -16,7 +16,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /// Three nodes work on PostgreSQL while a table is locked and its owner is killed.
-@Tag("long")
+@Tag("faults")
 final class MistakesIT {
   private static final Path JAR = Path.of("../node/target/querator.jar");
 

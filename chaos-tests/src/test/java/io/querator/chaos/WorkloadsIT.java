@@ -11,7 +11,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /// A short run of each workload that neither [ChaosIT] nor [JobsIT] has, and of each mistake.
-@Tag("long")
+@Tag("faults")
 final class WorkloadsIT {
   private static final String KILLS = " --faults kill-node,kill-leader,kill-database";
 

@@ -15,7 +15,7 @@ class OverloadIT {
       Path.of(System.getProperty("querator.jar", "../node/target/querator.jar"));
 
   @Test
-  @Tag("long")
+  @Tag("faults")
   void staysUpLosesNothingAndServesSmallJobs() throws Exception {
     TestPrograms.provide();
     var settings =

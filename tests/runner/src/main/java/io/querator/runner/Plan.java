@@ -61,7 +61,7 @@ record Plan(
   }
 
   private static Plan selection(List<String> words, Map<String, Area> areas, List<TestClass> all) {
-    Set<Stage> stages = EnumSet.of(Stage.REGULAR, Stage.CHAOS, Stage.LONG);
+    Set<Stage> stages = EnumSet.of(Stage.REGULAR, Stage.CHAOS, Stage.LONG, Stage.FAULTS);
     Set<TestClass> classes = new LinkedHashSet<>();
     Set<String> checks = new TreeSet<>();
     List<Area> used = new ArrayList<>();

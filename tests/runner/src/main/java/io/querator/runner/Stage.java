@@ -15,18 +15,21 @@ enum Stage {
   REGULAR("env -u QUERATOR_TEST_MYSQLD mvn verify -P extended,sbom"),
 
   COMPATIBILITY("bin/check-compatibility"),
-  CHAOS(tagged("chaos")),
+  CHAOS(alone("chaos")),
 
-  /// Most of these tests wait, so several classes run at once. Those that are tagged `timed`, and
-  /// those of a module that sets `integration-test.processes` to 1, run alone.
+  /// Most of these tests wait, so two modules and several of their classes run at once, as in the
+  /// regular stage. The classes that are tagged `timed` run after the others of their module.
   LONG(tagged("long") + " -DexcludedGroups=packages,soak"),
+
+  /// The short chaos runs. Beside other tests, they would meet failures that they have not planned.
+  FAULTS(alone("faults")),
 
   PACKAGES("deploy/packaging/test -Dintegration-test.tags=packages"),
   SOAK(aloneForHours("soak")),
   MEASUREMENT(aloneForHours("measurement"));
 
   /// The stages that run only the tests which have the stage's label as a tag.
-  static final List<Stage> TAGGED = List.of(CHAOS, LONG, PACKAGES, SOAK, MEASUREMENT);
+  static final List<Stage> TAGGED = List.of(CHAOS, LONG, FAULTS, PACKAGES, SOAK, MEASUREMENT);
 
   private final String command;
 
@@ -36,13 +39,16 @@ enum Stage {
 
   /// The regular stage has already checked the format and made the startup caches.
   private static String tagged(String tag) {
-    return "mvn verify -P long,!format -Dmaven.antrun.skip --threads 1"
+    return "mvn verify -P long,!format -Dmaven.antrun.skip"
         + " -Dgroups=%1$s -Dintegration-test.tags=%1$s".formatted(tag);
   }
 
+  private static String alone(String tag) {
+    return tagged(tag) + " --threads 1 -Dintegration-test.processes=1";
+  }
+
   private static String aloneForHours(String tag) {
-    return tagged(tag)
-        + " -Dintegration-test.processes=1 -Dtest.timeout=4h -Dtest.process.seconds=43200";
+    return alone(tag) + " -Dtest.timeout=4h -Dtest.process.seconds=43200";
   }
 
   List<String> command() {

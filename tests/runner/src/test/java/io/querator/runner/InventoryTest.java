@@ -111,6 +111,7 @@ final class InventoryTest {
             .map(Soak.Search::command)
             .filter(command -> command.startsWith("bin/test "))
             .flatMap(command -> Stream.of(command.split(" ")).skip(1))
+            .filter(word -> !word.startsWith("-D"))
             .toList();
 
     assertThat(runnable).extracting(TestClass::simpleName).containsAll(named);
@@ -134,7 +135,8 @@ final class InventoryTest {
       case "tests/server" -> List.of("long", "soak", "measurement", "basic", "timed");
       case "tests/storage" -> List.of("long", "measurement", "basic");
       case "deploy/packaging" -> List.of("long", "measurement", "packages");
-      case "chaos-tests" -> List.of("long", "chaos");
+      case "chaos-tests" -> List.of("long", "chaos", "faults", "soak");
+      case "tests/simulation" -> List.of("long", "soak");
       default -> List.of("long", "measurement");
     };
   }

@@ -80,7 +80,7 @@ final class SimulationIT {
   }
 
   @Test
-  @Tag("long")
+  @Tag("soak")
   void findsAPlantedDefectAndPrintsHowToReplayIt() throws Exception {
     String patch = "../../chaos-tests/sabotage/drop-deletes.patch";
 

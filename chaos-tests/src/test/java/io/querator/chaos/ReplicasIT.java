@@ -22,8 +22,9 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /// Three nodes work on a real replicated database while its primary is killed and replaced.
-@Tag("long")
-final class FailoverIT {
+/// `-Dseed=N` chooses another load.
+@Tag("soak")
+final class ReplicasIT {
   private static final Path JAR = Path.of("../node/target/querator.jar");
 
   /// A plan of this length has exactly one fault.
@@ -67,7 +68,7 @@ final class FailoverIT {
             null,
             3,
             ONE_FAULT,
-            1,
+            Long.getLong("seed", 1),
             List.of(fault),
             folder,
             new Jars(JAR, JAR),
