@@ -12,7 +12,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-@Tag("long")
+@Tag("measurement")
 final class BusyBenchIT extends BenchFixture {
   @ParameterizedTest
   @CsvSource(

@@ -9,7 +9,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /// The benchmark itself checks the result of each join and of each kept item that it reads.
-@Tag("long")
+@Tag("measurement")
 final class ChainsBenchIT extends BenchFixture {
   @Test
   void measuresEverythingAndLeavesNothing() throws Exception {

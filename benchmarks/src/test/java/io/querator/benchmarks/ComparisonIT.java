@@ -18,7 +18,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /// Short ones, with what every machine has.
-@Tag("long")
+@Tag("measurement")
 final class ComparisonIT {
   static final Path JAR = Path.of("../node/target/querator.jar").toAbsolutePath().normalize();
 
@@ -124,7 +124,6 @@ final class ComparisonIT {
   }
 
   @Test
-  @Tag("long")
   void measuresOnMongo() throws Exception {
     assumeTrue(TestMongoServer.program().isPresent(), TestMongoServer.MISSING);
 

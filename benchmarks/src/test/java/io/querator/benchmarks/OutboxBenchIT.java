@@ -8,7 +8,7 @@ import java.util.List;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-@Tag("long")
+@Tag("measurement")
 final class OutboxBenchIT extends BenchFixture {
   @Test
   void measuresEverythingAndLeavesNothing() throws Exception {

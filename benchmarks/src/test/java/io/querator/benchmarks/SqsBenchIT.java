@@ -8,7 +8,7 @@ import io.querator.benchmarks.sqs.SqsFlags;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-@Tag("long")
+@Tag("measurement")
 final class SqsBenchIT extends BenchFixture {
   @Test
   void measuresEverySideAndLeavesNothing() throws Exception {

@@ -13,7 +13,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-@Tag("long")
+@Tag("measurement")
 final class ScaleIT {
   @ParameterizedTest
   @ValueSource(booleans = {false, true})
