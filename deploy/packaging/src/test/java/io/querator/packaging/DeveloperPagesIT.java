@@ -2,22 +2,25 @@ package io.querator.packaging;
 
 import java.io.IOException;
 import java.nio.file.Path;
-import java.util.List;
+import java.util.Comparator;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/// Runs the printed commands that build the project and generate files, each page in a fresh clone.
-/// It is the module's slowest class, so it starts first.
+/// Runs the printed commands that build the project and generate files, in a fresh clone. The pages
+/// share that clone and its build. It is a slow class, so it starts first.
 @Order(1)
 @Tag("long")
 final class DeveloperPagesIT {
-  @TempDir private Path directory;
+  @TempDir private static Path directory;
 
-  static List<String> pages() throws IOException {
-    return Claim.pages(DeveloperPagesIT.class);
+  /// The README comes first, because its commands must work without an earlier build.
+  static Stream<String> pages() throws IOException {
+    return Claim.pages(DeveloperPagesIT.class).stream()
+        .sorted(Comparator.comparing(page -> !page.equals("README.md")));
   }
 
   @ParameterizedTest

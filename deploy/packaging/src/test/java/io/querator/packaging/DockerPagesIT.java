@@ -59,6 +59,11 @@ final class DockerPagesIT {
           "mkdir ../backup",
           "export COMPOSE_PROJECT_NAME=%s QUERATOR_PORT=127.0.0.1:%s HAPROXY_STATS_PORT=%d"
               .formatted(name, reader.address().replace("localhost:", ""), TestPorts.reserve()));
+      if (!page.equals("README.md")) {
+        // These pages start many nodes, each too briefly for the optimizing compiler to pay off.
+        shell.run(
+            "sed -i '/^x-cluster:/a\\  QUERATOR_JAVA_OPTS: -XX:TieredStopAtLevel=1' docker-compose.yml");
+      }
       try {
         if (reader.peek().startsWith("docker compose up")) {
           reader.typeNext();

@@ -58,6 +58,8 @@ final class ExamplePagesIT {
       runExample(reader, "curl localhost:8000/signup", "To: ada@example.com");
       runExample(reader, "curl localhost:8000/members", "Thank you for signing up.");
       runExample(reader, "node examples/commonjs/dist/main.js", "ada@example.com");
+      // The other JavaScript examples begin with the same build of the SDK.
+      reader.replace("(cd sdk/typescript && npm ci) && ", "");
       runExample(reader, "curl 127.0.0.1:3000", "making the report for 2030-01");
       runExample(reader, "curl 127.0.0.1:3000/orders", "wrote the receipt for order 17");
       reader.typeRest();

@@ -94,9 +94,13 @@ final class Walkthrough implements AutoCloseable {
     return this;
   }
 
-  /// Changes into a fresh clone of the last commit, for commands that build or change the checkout.
+  /// Changes into the directory's clone of the last commit, and makes it if there is none. That is
+  /// for commands that build or change the checkout.
   Walkthrough enterClone() {
-    shell.run("git clone -q \"file://$ROOT\" clone && cd clone", "unset QUERATOR_JAVA_OPTS");
+    shell.run(
+        "[ -d clone ] || git clone -q \"file://$ROOT\" clone",
+        "cd clone",
+        "unset QUERATOR_JAVA_OPTS");
     return this;
   }
 

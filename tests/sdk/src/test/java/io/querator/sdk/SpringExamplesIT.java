@@ -89,7 +89,7 @@ final class SpringExamplesIT {
           client/src/main sdk/spring-boot/src/main | tar xf - -C "$COPY/checkout"
         cd "$COPY"
         find checkout -name pom.xml -exec sed -i.old "s/0.7.0-SNAPSHOT/$VERSION/" {} +
-        MAVEN_OPTS=-Dmaven.javadoc.skip checkout/deploy/packaging/maven-repository "$COPY/maven"
+        MAVEN_OPTS=-Dmaven.javadoc.skip=true checkout/deploy/packaging/maven-repository "$COPY/maven"
         rm -rf checkout
         """);
   }
