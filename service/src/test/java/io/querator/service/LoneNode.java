@@ -46,7 +46,7 @@ public final class LoneNode {
     this.host = host;
   }
 
-  /// Of the node in its cluster.
+  /// Of the node in its cluster. The service does not close its member, so the caller must.
   public static Membership membership() {
     return membership(1);
   }

@@ -220,5 +220,6 @@ public final class TestService implements AutoCloseable {
   @Override
   public void close() {
     node.close();
+    node.member().close();
   }
 }

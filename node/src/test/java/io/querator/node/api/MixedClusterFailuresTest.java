@@ -12,6 +12,7 @@ import io.querator.client.message.QueueFailures;
 import io.querator.client.message.QueueFailuresRequest;
 import io.querator.cluster.NodeId;
 import io.querator.cluster.Release;
+import io.querator.cluster.member.ClusterMember;
 import io.querator.queue.TurnObserver;
 import io.querator.queue.time.NodeClock;
 import io.querator.service.AdmissionRules;
@@ -49,7 +50,8 @@ class MixedClusterFailuresTest {
 
   @Test
   void leavesOutTheOlderOwnerWithoutAskingIt() {
-    try (NodeService service = service()) {
+    try (NodeService service = service();
+        ClusterMember _ = service.member()) {
       service.start().orTimeout(60, TimeUnit.SECONDS).join();
       long deadline = Micros.of(Instant.now().plusSeconds(60));
       var _ = service.definitions().create("q", "_system", TestService.DEFINITION, deadline);

@@ -360,6 +360,7 @@ final class TestNode implements AutoCloseable {
     service.drain(false);
     server.close();
     service.close();
+    service.member().close();
     quotas.close();
     access.close();
     http.close();
