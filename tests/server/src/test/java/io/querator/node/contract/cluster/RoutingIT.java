@@ -25,8 +25,11 @@ import io.querator.node.contract.TestQueue;
 import io.querator.node.contract.TestServer;
 import java.io.IOException;
 import java.net.URI;
-import java.util.HashSet;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.IntSupplier;
@@ -201,18 +204,28 @@ class RoutingIT {
     }
   }
 
+  /// The manual's key changes with each second of the clock, so that a resend can reach another
+  /// node.
   @Test
-  void keepsAPlainClientOnOneNodeBehindNginx() throws IOException {
-    Set<String> nodes = new HashSet<>();
+  void keepsAPlainClientOnOneNodeForASecondBehindNginx() throws IOException {
+    Map<Long, List<String>> nodesBySecond = new HashMap<>();
     try (Balancer balancer = start("nginx");
         ApiClient client = new ApiClient(balancer::uri)) {
-      for (int i = 0; i < ITEMS_PER_NODE; i++) {
+      while (nodesBySecond.values().stream().allMatch(nodes -> nodes.size() < ITEMS_PER_NODE)) {
         queue.produce("x");
-        nodes.add(placement(client.send(Call.QUEUE_LEASE, queue.leaseRequest(1, "1m"))).node());
+        long second = Instant.now().getEpochSecond();
+        Answer lease = client.send(Call.QUEUE_LEASE, queue.leaseRequest(1, "1m"));
+        if (Instant.now().getEpochSecond() == second) {
+          nodesBySecond
+              .computeIfAbsent(second, _ -> new ArrayList<>())
+              .add(placement(lease).node());
+        }
       }
     }
 
-    assertThat(nodes).singleElement().isIn(cluster.names().stream().map(RoutingIT::id).toList());
+    List<String> ids = cluster.names().stream().map(RoutingIT::id).toList();
+    assertThat(nodesBySecond.values())
+        .allSatisfy(nodes -> assertThat(Set.copyOf(nodes)).singleElement().isIn(ids));
   }
 
   /// Each of the clients has a route to the node that is killed.
