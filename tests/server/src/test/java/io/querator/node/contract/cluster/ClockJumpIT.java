@@ -132,6 +132,8 @@ final class ClockJumpIT {
       cluster.startOne("d", sleepFile(slept));
       cluster.awaitReady("d");
       TestQueue queue = cluster.queue(4);
+      // The cluster's default of three seconds can run out before a busy machine completes an item.
+      queue.update(info -> info.setLeaseTimeout("10m"));
       await().atMost(PATIENCE).until(() -> cluster.owners(queue).containsValue("d"));
 
       sleep(cluster.node("d"), slept);
