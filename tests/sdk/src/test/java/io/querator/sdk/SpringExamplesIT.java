@@ -36,8 +36,8 @@ import org.junit.jupiter.params.provider.CsvSource;
 /// The Spring Boot examples as packaged applications, built outside the checkout against the Maven
 /// repository of the packages.
 ///
-/// The class runs beside the linters and the Python tests. Its own tests run one at a time, because
-/// they share their builds and Maven's local repository.
+/// The class runs beside the linters and the Python tests. Each of its own tests needs
+/// `@Execution(SAME_THREAD)`, because they share their builds and Maven's local repository.
 @Order(1)
 @Tag("long")
 @Execution(ExecutionMode.CONCURRENT)

@@ -211,7 +211,9 @@ class RoutingIT {
     Map<Long, List<String>> nodesBySecond = new HashMap<>();
     try (Balancer balancer = start("nginx");
         ApiClient client = new ApiClient(balancer::uri)) {
+      Instant deadline = Instant.now().plusSeconds(60);
       while (nodesBySecond.values().stream().allMatch(nodes -> nodes.size() < ITEMS_PER_NODE)) {
+        assertThat(Instant.now()).as("no second had enough leases").isBefore(deadline);
         queue.produce("x");
         long second = Instant.now().getEpochSecond();
         Answer lease = client.send(Call.QUEUE_LEASE, queue.leaseRequest(1, "1m"));
