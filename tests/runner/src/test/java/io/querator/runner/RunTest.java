@@ -46,7 +46,7 @@ final class RunTest {
 
     assertThat(started).containsExactly("regular/AIT", "regular/BIT", "long/BIT");
     assertThat(output)
-        .containsPattern("\\d+:\\d\\d  long\nSlowest test classes:\n +1 s  AIT")
+        .containsPattern("\\d+:\\d\\d  long\n +0:00  faults\nSlowest test classes:\n +1 s  AIT")
         .endsWith("3 passed, 0 failed, 0 skipped\n");
   }
 
