@@ -179,6 +179,15 @@ public final class Traffic {
     briskUntil = System.nanoTime() + BRISK_AFTER.toNanos();
   }
 
+  /// Waits until every partition serves again after an outage of the database. Each reopens after
+  /// its own back-off, so [#awaitMore] can return while some are still failing.
+  public void awaitEveryPartition() {
+    for (int partition = 0; partition < partitions; partition++) {
+      var request = queue.listRequest().setPartition(partition).setLimit(1);
+      await().atMost(PATIENCE).until(() -> api.send(Call.STORAGE_ITEMS_LIST, request), Answer::ok);
+    }
+  }
+
   private Duration pause() {
     return briskUntil - System.nanoTime() > 0 ? BRISK : CALM;
   }

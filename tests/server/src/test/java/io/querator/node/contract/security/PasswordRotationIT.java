@@ -184,6 +184,7 @@ final class PasswordRotationIT {
             .atMost(Duration.ofSeconds(60))
             .untilAsserted(() -> assertThat(failedLogins.call()).isBetween(1L, failedMax));
         Files.writeString(file, "new");
+        traffic.awaitEveryPartition();
         traffic.awaitMore(ITEMS);
       } finally {
         traffic.stop();

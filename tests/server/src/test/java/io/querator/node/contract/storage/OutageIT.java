@@ -63,6 +63,7 @@ class OutageIT {
         int before = traffic.acknowledged();
         await().atMost(PATIENCE).until(() -> traffic.acknowledged() > before);
         Duration back = Duration.between(accepts, Instant.now());
+        traffic.awaitEveryPartition();
         traffic.awaitMore(MANY);
 
         assertThat(back).isLessThan(BACK_WITHIN);

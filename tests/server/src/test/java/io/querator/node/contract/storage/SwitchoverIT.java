@@ -71,6 +71,7 @@ final class SwitchoverIT {
         address.redirect(database.ports().getLast());
         cluster.awaitStarted("c");
         cluster.awaitOwners("a", "b", "c");
+        traffic.awaitEveryPartition();
         traffic.awaitMore(CALLS);
       } finally {
         traffic.stop();
