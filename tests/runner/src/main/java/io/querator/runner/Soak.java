@@ -78,7 +78,11 @@ final class Soak {
       String command = withChoices(search.get().command());
       progress.print(command);
       Path log = Files.createDirectories(folder).resolve(++count + ".log");
-      report.add(run(command, log));
+      ClassResult result = run(command, log);
+      if (!result.hasPassed()) {
+        progress.print("  This search has failed; see " + root.relativize(log) + ".");
+      }
+      report.add(result);
     }
     if (count == 0) {
       throw new IllegalArgumentException(

@@ -51,6 +51,14 @@ final class SoakTest {
   }
 
   @Test
+  void reportsAFailureBeforeTheNextSearchStarts() throws Exception {
+    soak(4, "2 exit 1\n");
+
+    assertThat(output.toString(UTF_8))
+        .containsSubsequence("exit 1", "has failed; see target/tests/soak/0/1.log", "exit 1");
+  }
+
+  @Test
   void choosesAPlantedDefect() throws Exception {
     Files.createFile(
         Files.createDirectories(root.resolve("chaos-tests/sabotage")).resolve("no-fence.patch"));
