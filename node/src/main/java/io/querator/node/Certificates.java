@@ -108,8 +108,8 @@ final class Certificates implements AutoCloseable {
   }
 
   /// The number of failed reloads.
-  AtomicLong failures() {
-    return failures;
+  long failures() {
+    return failures.get();
   }
 
   /// Reads the files again if they have changed.

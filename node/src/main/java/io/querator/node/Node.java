@@ -386,7 +386,7 @@ public final class Node implements AutoCloseable {
     }
     Certificates opened = new Certificates(listener, files, WallClock.system()).watch();
     resources.push(opened::close);
-    metrics.certificate(listener, opened::secondsLeft, opened::lifetimeSeconds, opened.failures());
+    metrics.certificate(listener, opened::secondsLeft, opened::lifetimeSeconds, opened::failures);
     return opened;
   }
 

@@ -31,7 +31,6 @@ import java.io.UncheckedIOException;
 import java.time.InstantSource;
 import java.util.List;
 import java.util.Map;
-import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.DoubleSupplier;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
@@ -206,13 +205,11 @@ public final class NodeMetrics implements AutoCloseable {
   }
 
   /// Registers the metrics for the expiry and the failed reloads of a listener's certificate.
-  ///
-  /// @param failures the number of failed reloads; the caller must keep a reference to it
   public void certificate(
       String listener,
       DoubleSupplier secondsLeft,
       DoubleSupplier lifetimeSeconds,
-      AtomicLong failures) {
+      LongSupplier failures) {
     Gauge.builder("tls_certificate_seconds_left", secondsLeft::getAsDouble)
         .description("Time until the certificate for clients (`api`) or nodes (`cluster`) expires.")
         .tag("listener", listener)
@@ -223,7 +220,8 @@ public final class NodeMetrics implements AutoCloseable {
         .tag("listener", listener)
         .strongReference(true)
         .register(meters);
-    FunctionCounter.builder("tls_reload_failures", failures, AtomicLong::get)
+    // Micrometer holds the object only weakly, so it gets `this`, which owns the registry.
+    FunctionCounter.builder("tls_reload_failures", this, _ -> (double) failures.getAsLong())
         .description("Failed attempts to reload changed TLS files.")
         .tag("listener", listener)
         .register(meters);

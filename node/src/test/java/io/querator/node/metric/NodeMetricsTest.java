@@ -102,7 +102,9 @@ class NodeMetricsTest {
 
   @Test
   void tellsHowLongCertificatesAreGood() {
-    metrics.certificate("api", () -> 86_400, () -> 518_400, new AtomicLong(2));
+    metrics.certificate("api", () -> 86_400, () -> 518_400, new AtomicLong(2)::get);
+    // Micrometer has only a weak reference to the object that a meter reads.
+    System.gc();
 
     assertThat(samples())
         .containsEntry("tls_certificate_seconds_left{listener=\"api\"}", 86_400.0)

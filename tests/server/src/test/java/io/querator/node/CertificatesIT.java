@@ -42,16 +42,16 @@ final class CertificatesIT {
       copy(next.nodeCertificate(), used.nodeCertificate());
       certificates.look();
       assertThat(certificates.context()).isSameAs(first);
-      assertThat(certificates.failures()).hasValue(1);
+      assertThat(certificates.failures()).isEqualTo(1);
 
       copy(next.nodeKey(), used.nodeKey());
       certificates.look();
       assertThat(certificates.context()).isNotSameAs(first);
-      assertThat(certificates.failures()).hasValue(1);
+      assertThat(certificates.failures()).isEqualTo(1);
 
       Files.delete(used.nodeKey());
       certificates.look();
-      assertThat(certificates.failures()).hasValue(2);
+      assertThat(certificates.failures()).isEqualTo(2);
     }
   }
 

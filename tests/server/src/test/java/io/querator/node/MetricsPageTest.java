@@ -26,7 +26,6 @@ import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
-import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -65,7 +64,7 @@ class MetricsPageTest {
     try (Node node = new Node(SettingsReader.read(CommandLine.parse(flags), Map.of()).settings())) {
       node.start();
       // Only a node with TLS registers these metrics by itself.
-      node.metrics().certificate("api", () -> 0, () -> 0, new AtomicLong());
+      node.metrics().certificate("api", () -> 0, () -> 0, () -> 0);
       PrometheusRegistry registry =
           ((PrometheusMeterRegistry) node.metrics().registry()).getPrometheusRegistry();
       return await("an open partition")
