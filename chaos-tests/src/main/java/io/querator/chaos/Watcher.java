@@ -6,19 +6,15 @@ import io.querator.chaos.history.Entry;
 import io.querator.chaos.history.History;
 import io.querator.chaos.history.Span;
 import java.util.HashMap;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
 
 /// Asks the nodes, one after the other, who owns what and what they have done about failures, and
 /// records what has changed.
 final class Watcher {
-  private static final double NANOS_PER_SECOND = TimeUnit.SECONDS.toNanos(1);
-
   /// A node tells from its memory what it is asked, unless it does not get to run.
   private static final long SLOW_NANOS = TimeUnit.MILLISECONDS.toNanos(250);
 
@@ -28,17 +24,15 @@ final class Watcher {
   private final History history;
   private final LongSupplier clock;
   private final Map<String, Entry.Owner> owners = new HashMap<>();
-  private final Set<Failover> failovers = new HashSet<>();
+  private final FailoverRecorder failovers;
   private int turns;
-
-  /// What all nodes tell alike of one that is over, and what two of them hardly share.
-  private record Failover(String node, String cause, double seconds, int partitions) {}
 
   /// @param clock in nanoseconds since the run began
   Watcher(Cluster cluster, History history, LongSupplier clock) {
     this.cluster = cluster;
     this.history = history;
     this.clock = clock;
+    failovers = new FailoverRecorder(history::add);
   }
 
   /// Records the losses that nodes have logged since the last call.
@@ -48,15 +42,15 @@ final class Watcher {
     }
   }
 
-  /// Asks each node for the failovers that had not ended, or were not seen, while it was watched.
-  /// They explain the fenced commits that were recorded then.
+  /// Asks each node for the failovers that were not seen while it was watched. They explain the
+  /// fenced commits that were recorded then.
   void recordLastFailovers() throws InterruptedException {
     for (String name : cluster.living()) {
       Optional<JsonNode> page = Optional.empty();
       for (int attempt = 0; attempt < LAST_ATTEMPTS && page.isEmpty(); attempt++) {
         page = cluster.page(name);
       }
-      page.ifPresent(this::takeFailovers);
+      page.ifPresent(told -> failovers.take(told, clock.getAsLong()));
     }
   }
 
@@ -76,7 +70,7 @@ final class Watcher {
       long at = clock.getAsLong();
       page.path("partitions").forEach(partition -> takePartition(partition, name, at));
       takeCutOffs(page.path("nodes"), at);
-      takeFailovers(page);
+      failovers.take(page, at);
     });
     cluster
         .fenced(name)
@@ -107,32 +101,5 @@ final class Watcher {
     if (cutOff.size() < members.size()) {
       cutOff.forEach(member -> history.add(new Entry.CutOff(at, member.required("name").asText())));
     }
-  }
-
-  private void takeFailovers(JsonNode page) {
-    long at = clock.getAsLong();
-    page.path("failovers").forEach(failover -> takeFailover(failover, at));
-  }
-
-  /// One that is over; the others will be.
-  private void takeFailover(JsonNode failover, long at) {
-    if (failover.path("not_served_yet").asInt() > 0) {
-      return;
-    }
-    Failover one =
-        new Failover(
-            failover.path("node").asText(),
-            failover.path("cause").asText(),
-            failover.path("seconds").asDouble(),
-            failover.path("partitions").asInt());
-    if (failovers.add(one)) {
-      long start = at - nanos(failover.path("seconds_ago").asDouble());
-      Span span = new Span(start, start + nanos(one.seconds()));
-      history.add(new Entry.Failover(span, one.node(), one.cause()));
-    }
-  }
-
-  private static long nanos(double seconds) {
-    return (long) (seconds * NANOS_PER_SECOND);
   }
 }

@@ -284,9 +284,11 @@ public sealed interface Entry {
   /// then moves that node's partitions without waiting for their release.
   record CutOff(long at, String node) implements Entry {}
 
-  /// The cluster took a node's partitions from it.
+  /// A report that the cluster has reassigned the partitions of `node`. One failover can have
+  /// several reports.
   ///
-  /// @param span from when the node was last heard of, until others served all its partitions
+  /// @param span from when the node was last heard of, until others served all its partitions. If
+  ///   the failover had not ended, the span ends at the time of the report.
   /// @param cause as `GET /cluster` has it
   record Failover(Span span, String node, String cause) implements Entry {
     /// The cause of a node that had said that it leaves.
