@@ -141,6 +141,11 @@ public final class TestCluster implements AutoCloseable {
     names.forEach(name -> seeds.computeIfAbsent(name, _ -> "127.0.0.1:" + TestPorts.reserve()));
   }
 
+  /// Whether nodes that start now have no seed list.
+  public boolean isStandalone() {
+    return seeds.isEmpty();
+  }
+
   /// Nodes that start from now on run `version`.
   public void install(Path version) {
     jar = version;

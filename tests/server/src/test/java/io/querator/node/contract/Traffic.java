@@ -40,8 +40,8 @@ import org.jspecify.annotations.Nullable;
 /// redelivered.
 ///
 /// Each call must return within its timeout plus [#MARGIN], and may be refused only with status
-/// 454. There are two exceptions: a complete may arrive after its lease has expired, and a node
-/// that hangs does not respond.
+/// 454. There are three exceptions: a complete may arrive after its lease has expired, a node that
+/// hangs does not respond, and a [#standalone] node responds with 453 while it stops.
 public final class Traffic {
   /// How much longer than its timeout a call may take, on a machine that does other things too.
   static final Duration MARGIN = Duration.ofSeconds(20);
@@ -62,6 +62,7 @@ public final class Traffic {
   private static final Duration ABSENCE = Duration.ofMillis(100);
 
   private static final int REFUSED = 454;
+  private static final int SHUTTING_DOWN = 453;
   private static final int NOT_LEASED = 400;
 
   private final ApiClient api;
@@ -73,6 +74,8 @@ public final class Traffic {
 
   /// Of lease calls: short, since [#stop] waits for them.
   private Duration leaseTimeout = Duration.ofMillis(500);
+
+  private volatile boolean standalone;
 
   /// As of [System#nanoTime].
   private volatile long briskUntil = System.nanoTime();
@@ -117,6 +120,12 @@ public final class Traffic {
   /// takes a second or two on a busy disk is enough for an unknown outcome.
   public Traffic patient() {
     leaseTimeout = timeout;
+    return this;
+  }
+
+  /// Sets whether calls that begin from now on go to a node that is not part of a cluster.
+  public Traffic standalone(boolean standalone) {
+    this.standalone = standalone;
     return this;
   }
 
@@ -279,9 +288,10 @@ public final class Traffic {
   private Result call(Call<?, ?> call, MessageOrBuilder request, Duration within) {
     Duration most = within.plus(MARGIN);
     int hangsBefore = hangs.get();
+    boolean toStandalone = standalone;
     try {
       Answer answer = api.later(call, request).get(most.toMillis(), TimeUnit.MILLISECONDS);
-      return answer.ok() ? new Result(Outcome.DONE, answer) : refused(call, answer);
+      return answer.ok() ? new Result(Outcome.DONE, answer) : refused(call, answer, toStandalone);
     } catch (ExecutionException e) {
       boolean notSent = e.getCause() instanceof ConnectException;
       if (notSent) {
@@ -299,10 +309,14 @@ public final class Traffic {
     }
   }
 
-  private Result refused(Call<?, ?> call, Answer answer) {
+  private Result refused(Call<?, ?> call, Answer answer, boolean toStandalone) {
     boolean late = call == Call.QUEUE_COMPLETE && answer.status() == NOT_LEASED;
-    if (answer.status() != REFUSED && !late) {
-      violations.add(call.path() + " answered " + answer);
+    boolean stopping =
+        toStandalone
+            && answer.status() == SHUTTING_DOWN
+            && "stopping".equals(answer.reply().getDetailsMap().get("reason"));
+    if (answer.status() != REFUSED && !late && !stopping) {
+      violations.add(call.path() + " answered " + answer.reply());
     }
     boolean unsure = "unknown".equals(answer.reply().getDetailsMap().get("outcome"));
     return unsure ? unknown(call, answer.reply(), answer) : notExecuted(answer);

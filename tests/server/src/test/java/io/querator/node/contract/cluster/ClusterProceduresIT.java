@@ -21,7 +21,7 @@ final class ClusterProceduresIT {
       cluster.awaitProgress();
 
       nodes.stop("a", "TERM");
-      nodes.useSeeds(TestCluster.SEEDS);
+      cluster.useSeeds(TestCluster.SEEDS);
       nodes.startAll();
       cluster.awaitHealthy();
       assertThat(nodes.node("a").output()).contains(SET_ASIDE);
@@ -41,13 +41,13 @@ final class ClusterProceduresIT {
     try (LoadedCluster cluster = new LoadedCluster(new TestCluster())) {
       TestCluster nodes = cluster.nodes();
 
-      nodes.useSeeds(List.of("a", "b", "c", "d", "e"));
+      cluster.useSeeds(List.of("a", "b", "c", "d", "e"));
       nodes.start("d").start("e");
       cluster.awaitDiagnosis("a", "seeds_differ");
       restartInTurn(cluster, "a", "b", "c");
       cluster.awaitHealthy();
 
-      nodes.useSeeds(TestCluster.SEEDS);
+      cluster.useSeeds(TestCluster.SEEDS);
       restartInTurn(cluster, "a", "b", "c");
       nodes.stop("d", "TERM");
       nodes.stop("e", "TERM");
@@ -67,7 +67,7 @@ final class ClusterProceduresIT {
       String removed = nodes.leader();
       List<String> kept = cluster.others(removed);
 
-      nodes.useSeeds(List.of(kept.getFirst(), kept.getLast(), "d"));
+      cluster.useSeeds(List.of(kept.getFirst(), kept.getLast(), "d"));
       nodes.start("d");
       restartInTurn(cluster, kept.getFirst(), kept.getLast());
       nodes.stop(removed, "TERM");

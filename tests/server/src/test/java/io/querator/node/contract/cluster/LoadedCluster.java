@@ -28,7 +28,10 @@ final class LoadedCluster implements AutoCloseable {
     this.nodes = nodes;
     try {
       TestQueue queue = nodes.queue(PARTITIONS);
-      traffic = new Traffic(nodes.api(), queue, PARTITIONS, Duration.ofSeconds(5)).start(2);
+      traffic =
+          new Traffic(nodes.api(), queue, PARTITIONS, Duration.ofSeconds(5))
+              .standalone(nodes.isStandalone())
+              .start(2);
     } catch (RuntimeException | AssertionError e) {
       nodes.close();
       throw e;
@@ -103,6 +106,12 @@ final class LoadedCluster implements AutoCloseable {
     }
     // These findings would have passed by now, but must not appear in one cluster at all.
     assertThat(nodes.output()).doesNotContain("a node of another cluster", "duplicate_node");
+  }
+
+  /// Gives nodes that start from now on this seed list. A standalone node must have stopped.
+  void useSeeds(List<String> names) {
+    nodes.useSeeds(names);
+    traffic.standalone(nodes.isStandalone());
   }
 
   /// See [Traffic#hang].
