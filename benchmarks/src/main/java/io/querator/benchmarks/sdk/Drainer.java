@@ -22,13 +22,15 @@ import java.util.stream.Stream;
 /// [Usage] after each backlog. Its arguments are the node, the queue, the side and the size of a
 /// backlog. It needs Linux.
 final class Drainer {
-  /// The compiler's threads must stay, because their times are read from `/proc`.
+  /// The log goes to standard error, because [Batches] parses every line of standard output. The
+  /// compiler's threads must stay, because their times are read from `/proc`.
   ///
   /// By default, the compiler optimizes a method after 5,000 to 15,000 calls, so a batch worker
   /// would still be compiling after ten million items. The lower thresholds shorten that warm-up.
   static final List<String> JVM_OPTIONS =
       List.of(
           "--sun-misc-unsafe-memory-access=allow",
+          "-Dlogback.configurationFile=logback-benchmarks.xml",
           "-XX:-UseDynamicNumberOfCompilerThreads",
           "-XX:CompileThresholdScaling=0.05");
 
