@@ -116,42 +116,7 @@ paths:
         - 400 request timeout is invalid; minimum timeout is '10ms' but '<d>' was requested
         - 400 items cannot be empty; at least one item is required
         - 400 items is invalid; max_produce_batch_size is 1000 but received <n>
-        - 400 kind is invalid; cannot contain a NUL character
-        - 400 reference is invalid; cannot contain a NUL character
-        - 400 encoding is invalid; cannot contain a NUL character
-        - 400 enqueue_at is invalid; not within the years 1 to 9999
-        - 400 headers is invalid; names have 1 to 64 characters of a-z, 0-9 and '-', not '<name>'
-        - 400 headers is invalid; cannot contain a NUL character
-        - 400 headers is invalid; cannot be greater than '4096' bytes
-        - 400 delay is invalid; give either 'delay' or 'enqueue_at'
-        - '400 delay is invalid; <go text> - expected format: 30s, 5m or 24h'
-        - 400 delay is invalid; cannot be negative
-        - 400 delay is invalid; maximum is '8760h0m0s' but '<d>' was requested
-        - 400 headers and delay are invalid; a node of the cluster is too old
-        - 400 priority is invalid; must be between 1 and 5
-        - '400 tenant is invalid; cannot contain a NUL character'
-        - '400 tenant is invalid; cannot be greater than ''500'' characters'
-        - '400 group is invalid; cannot contain a NUL character'
-        - '400 group is invalid; cannot be greater than ''500'' characters'
-        - 400 unique_key is invalid; cannot contain a NUL character
-        - 400 unique_key is invalid; cannot be greater than '500' characters
-        - 400 unique_key cannot be used; a node of the cluster is too old
-        - 400 unique_scope is invalid; must be 'group' or 'partition'
-        - 400 unique_scope is invalid; 'partition' needs a unique_key and a duration in 'unique', and no 'replace'
-        - $ref: '#/components/x-messages/itemAttributes'
-        - '400 max_delay is invalid; <go text> - expected format: 30s, 5m or 24h'
-        - 400 max_delay is invalid; cannot be negative
-        - 400 max_delay is invalid; maximum is '8760h0m0s' but '<d>' was requested
-        - '400 max_delay is invalid; cannot be less than ''1ms'''
-        - '400 max_delay is invalid; give it together with ''replace'''
-        - '400 group is invalid; ''unique'' and ''replace'' need one, which says what items are the same'
-        - '400 unique is invalid; a time must be between ''1ms'' and ''24h'''
-        - '400 unique is invalid; <go text> - expected format: waiting, done, 10m or 24h'
-        - '400 tenant and group are invalid; a node of the cluster is too old'
-        - 400 priority is invalid; a node of the cluster is too old
-        - 400 headers is invalid; 'push-url' must be below <url or prefixes>
-        - 400 headers is invalid; 'push-keys' must be one or two labels of 1 to 32 characters of a-z and 0-9, such as '2 1'
-        - 400 tenant is invalid; a queue that pushes to prefixes needs one
+        - $ref: '#/components/x-messages/newItem'
         - 454 queue is paused; <note>
         - 454 queue is paused
         - 400 idempotency key is invalid; cannot be blank
@@ -277,6 +242,9 @@ paths:
         - 400 then is invalid; no such queue named '<q>'
         - 400 then queue name is invalid; cannot be greater than '512' bytes
         - 400 then queue name is invalid; cannot contain a NUL character
+        - $ref: '#/components/x-messages/newItem'
+        - 400 alias is invalid; must be 1 to 128 visible ASCII characters
+        - 400 alias is invalid; set keep on '<q>'
         - 454 namespace quota exceeded; '<n>' allows <limit> items, try again later
         - 400 done is invalid; cannot be given with 'follow'
         - 400 extend, release, next and partial cannot be used; a node of the cluster is too old
@@ -515,6 +483,9 @@ paths:
         - 400 then is invalid; no such queue named '<q>'
         - 400 then queue name is invalid; cannot be greater than '512' bytes
         - 400 then queue name is invalid; cannot contain a NUL character
+        - $ref: '#/components/x-messages/newItem'
+        - 400 alias is invalid; must be 1 to 128 visible ASCII characters
+        - 400 alias is invalid; set keep on '<q>'
         - 454 namespace quota exceeded; '<n>' allows <limit> items, try again later
         - 400 queue is a topic; subscribe a queue to '<q>'
         - 400 extend, release, next and partial cannot be used; a node of the cluster is too old
@@ -586,6 +557,9 @@ paths:
         - 400 parts is invalid; no such queue named '<q>'
         - 400 parts queue name is invalid; cannot be greater than '512' bytes
         - 400 parts queue name is invalid; cannot contain a NUL character
+        - $ref: '#/components/x-messages/newItem'
+        - 400 alias is invalid; must be 1 to 128 visible ASCII characters
+        - 400 alias is invalid; set keep on '<q>'
         - 400 parts is invalid; a part cannot be unique
         - 400 parts is invalid; a part cannot wait in the group of its own item
         - 400 parts is invalid; a part cannot wait in the group of an item that waits for it, use another group
@@ -4341,6 +4315,43 @@ components:
       - 454 queue is overloaded; try again later
       - 403 access denied
       - 500 Internal Error
+    newItem:
+      - 400 kind is invalid; cannot contain a NUL character
+      - 400 reference is invalid; cannot contain a NUL character
+      - 400 encoding is invalid; cannot contain a NUL character
+      - 400 enqueue_at is invalid; not within the years 1 to 9999
+      - 400 headers is invalid; names have 1 to 64 characters of a-z, 0-9 and '-', not '<name>'
+      - 400 headers is invalid; cannot contain a NUL character
+      - 400 headers is invalid; cannot be greater than '4096' bytes
+      - 400 delay is invalid; give either 'delay' or 'enqueue_at'
+      - '400 delay is invalid; <go text> - expected format: 30s, 5m or 24h'
+      - 400 delay is invalid; cannot be negative
+      - 400 delay is invalid; maximum is '8760h0m0s' but '<d>' was requested
+      - 400 headers and delay are invalid; a node of the cluster is too old
+      - 400 priority is invalid; must be between 1 and 5
+      - '400 tenant is invalid; cannot contain a NUL character'
+      - '400 tenant is invalid; cannot be greater than ''500'' characters'
+      - '400 group is invalid; cannot contain a NUL character'
+      - '400 group is invalid; cannot be greater than ''500'' characters'
+      - 400 unique_key is invalid; cannot contain a NUL character
+      - 400 unique_key is invalid; cannot be greater than '500' characters
+      - 400 unique_key cannot be used; a node of the cluster is too old
+      - 400 unique_scope is invalid; must be 'group' or 'partition'
+      - 400 unique_scope is invalid; 'partition' needs a unique_key and a duration in 'unique', and no 'replace'
+      - $ref: '#/components/x-messages/itemAttributes'
+      - '400 max_delay is invalid; <go text> - expected format: 30s, 5m or 24h'
+      - 400 max_delay is invalid; cannot be negative
+      - 400 max_delay is invalid; maximum is '8760h0m0s' but '<d>' was requested
+      - '400 max_delay is invalid; cannot be less than ''1ms'''
+      - '400 max_delay is invalid; give it together with ''replace'''
+      - '400 group is invalid; ''unique'' and ''replace'' need one, which says what items are the same'
+      - '400 unique is invalid; a time must be between ''1ms'' and ''24h'''
+      - '400 unique is invalid; <go text> - expected format: waiting, done, 10m or 24h'
+      - '400 tenant and group are invalid; a node of the cluster is too old'
+      - 400 priority is invalid; a node of the cluster is too old
+      - 400 headers is invalid; 'push-url' must be below <url or prefixes>
+      - 400 headers is invalid; 'push-keys' must be one or two labels of 1 to 32 characters of a-z and 0-9, such as '2 1'
+      - 400 tenant is invalid; a queue that pushes to prefixes needs one
     itemAttributes:
       - 400 attributes, trace_header, deduplication_id and unique_scope cannot be used; a node of the cluster is too old
       - 400 trace_header is invalid; cannot contain the character <c>

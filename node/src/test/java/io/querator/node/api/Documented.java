@@ -25,6 +25,13 @@ public record Documented(int code, String text) {
     return all;
   }
 
+  /// The messages that several calls share under this name.
+  public static List<Documented> shared(String name) {
+    List<Documented> all = new ArrayList<>();
+    add(ApiDescription.API, ApiDescription.API.at("/components/x-messages/" + name), all);
+    return all;
+  }
+
   private static void add(JsonNode api, JsonNode messages, List<Documented> all) {
     for (JsonNode message : messages) {
       if (message.isTextual()) {

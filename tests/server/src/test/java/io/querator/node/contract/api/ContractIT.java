@@ -1,10 +1,14 @@
 package io.querator.node.contract.api;
 
+import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.DynamicContainer.dynamicContainer;
 import static org.junit.jupiter.api.DynamicTest.dynamicTest;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ArrayNode;
+import com.fasterxml.jackson.databind.node.JsonNodeFactory;
+import com.fasterxml.jackson.databind.node.NullNode;
 import com.google.protobuf.Message;
 import io.querator.client.Call;
 import io.querator.client.RefusalCode;
@@ -57,7 +61,14 @@ class ContractIT {
           "invalid queue; there are too many queues",
           "partitions is invalid; there are too many partitions");
 
+  /// The calls whose follow-ups or parts are checked like the items of a produce request.
+  private static final List<Call<?, ?>> ADD_ITEMS =
+      List.of(Call.QUEUE_COMPLETE, Call.QUEUE_NEXT, Call.QUEUE_SPLIT);
+
+  private static final List<Documented> ITEM_ERRORS = Documented.shared("newItem");
+
   private final TestServer server;
+  private final String leasedId;
   private final List<Rules> all;
 
   ContractIT(TestServer server) {
@@ -67,6 +78,7 @@ class ContractIT {
     TestQueue chained = server.queue(info -> info.setDeadQueue(dead.name()));
     queue.produce("leased", "queued");
     QueueLeaseItem leased = queue.leaseOne();
+    leasedId = leased.getId();
     queue.produce(queue.produceRequest().addItems(Times.later(TestQueue.item("scheduled"))));
     Contract contract =
         new Contract(
@@ -75,7 +87,7 @@ class ContractIT {
             chained.name(),
             queue.items().get(1).getId(),
             queue.scheduled().getFirst().getId(),
-            leased.getId(),
+            leasedId,
             ChainRules.prepare(server));
     all =
         Stream.concat(contract.all().stream(), AccessContract.prepare(server).all().stream())
@@ -120,6 +132,42 @@ class ContractIT {
     return server
         .api()
         .exchange("POST", path, body, "Content-Type", sent.type(), "Accept", accept.header());
+  }
+
+  @TestFactory
+  Stream<DynamicNode> checksFollowUpsAndPartsLikeProducedItems() {
+    List<Rule> itemRules =
+        rulesOf(Call.QUEUE_PRODUCE).inOrder().stream()
+            .filter(
+                rule -> ITEM_ERRORS.stream().anyMatch(one -> one.is(rule.code(), rule.message())))
+            .toList();
+    assertThat(itemRules).isNotEmpty();
+    return ADD_ITEMS.stream()
+        .map(call -> dynamicTest(call.path(), () -> assertRefusesItems(rulesOf(call), itemRules)));
+  }
+
+  private Rules rulesOf(Call<?, ?> call) {
+    return all.stream().filter(rules -> rules.call().equals(call)).findFirst().orElseThrow();
+  }
+
+  private void assertRefusesItems(Rules rules, List<Rule> itemRules) {
+    assertThat(Documented.of(rules.call().path())).containsAll(ITEM_ERRORS);
+    for (Rule rule : itemRules) {
+      for (Map<String, JsonNode> breach : rule.breaches()) {
+        JsonNode items = requireNonNull(breach.get("items"));
+        assertWins(rules, rule, adding(rules.call(), items), Map.of());
+      }
+    }
+  }
+
+  /// The fields with which the call adds these items.
+  private Map<String, JsonNode> adding(Call<?, ?> call, JsonNode items) {
+    if (call.equals(Call.QUEUE_SPLIT)) {
+      return Map.of("parts", items);
+    }
+    ArrayNode done = JsonNodeFactory.instance.arrayNode();
+    done.addObject().put("id", leasedId).set("then", items);
+    return Map.of("ids", NullNode.getInstance(), "done", done);
   }
 
   @TestFactory
@@ -244,6 +292,9 @@ class ContractIT {
         met.addAll(same);
       }
       described.removeAll(met);
+      if (ADD_ITEMS.contains(rules.call())) {
+        described.removeAll(ITEM_ERRORS);
+      }
       described.removeIf(one -> TROUBLE.contains(one.text()) || ELSEWHERE.contains(one.text()));
 
       assertThat(undescribed).as(rules.call().path()).isEmpty();
