@@ -37,7 +37,7 @@ final class MeasurementPagesIT {
         shell.assumeInstalled(mongod.isEmpty() ? "mongod" : mongod);
         shell.run("export QUERATOR_TEST_MONGOD='" + mongod + "'");
       }
-      reader.enterClone().typeRest();
+      reader.enterClone().typeRestAndPrint();
     }
   }
 
@@ -50,7 +50,7 @@ final class MeasurementPagesIT {
           .run(
               "NODE_PID=" + reader.nodePid(),
               "DATABASE_PID=$(head -n 1 data/postgres/cluster/postmaster.pid)");
-      reader.enterClone().typeRest();
+      reader.enterClone().typeRestAndPrint();
     }
   }
 }

@@ -65,9 +65,13 @@ final class Walkthrough implements AutoCloseable {
   /// Starts in `directory`, where `./querator` and `querator` run the last build. A node listens on
   /// a free port, which replaces `localhost:2319`.
   Walkthrough(Class<?> test, String page, Path directory) throws IOException {
+    this(claimed(test, page), directory);
+  }
+
+  /// The same for a part of the claimed commands.
+  Walkthrough(List<PrintedCommand> commands, Path directory) throws IOException {
     this.directory = directory;
-    remaining = new ArrayDeque<>(Claim.commands(test, page));
-    assertThat(remaining).as("the commands of %s on %s", test.getSimpleName(), page).isNotEmpty();
+    remaining = new ArrayDeque<>(commands);
     Files.writeString(directory.resolve("querator"), LAUNCHER);
     Files.writeString(directory.resolve(".curlrc"), "fail-with-body\n");
     shell = new Shell(directory);
@@ -77,6 +81,12 @@ final class Walkthrough implements AutoCloseable {
         "export PATH=\"$PWD:$JAVA_HOME/bin:$PATH\"",
         "export QUERATOR_LISTEN=%1$s QUERATOR_URL=http://%1$s".formatted(address));
     replace("localhost:2319", address);
+  }
+
+  private static List<PrintedCommand> claimed(Class<?> test, String page) throws IOException {
+    List<PrintedCommand> commands = Claim.commands(test, page);
+    assertThat(commands).as("the commands of %s on %s", test.getSimpleName(), page).isNotEmpty();
+    return commands;
   }
 
   Shell shell() {
@@ -170,6 +180,15 @@ final class Walkthrough implements AutoCloseable {
   void typeRest() {
     while (!remaining.isEmpty()) {
       typeNext();
+    }
+  }
+
+  /// Also copies each command and its output to the test's output, for commands that measure.
+  void typeRestAndPrint() {
+    while (!remaining.isEmpty()) {
+      System.out.println("$ " + peek());
+      typeNext();
+      System.out.println(shell.output());
     }
   }
 
