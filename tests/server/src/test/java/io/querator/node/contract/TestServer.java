@@ -1,6 +1,7 @@
 package io.querator.node.contract;
 
 import static java.util.Objects.requireNonNull;
+import static org.assertj.core.api.Assertions.assertThat;
 
 import io.querator.client.ClientSettings;
 import io.querator.client.QueratorClient;
@@ -131,6 +132,12 @@ public final class TestServer implements AutoCloseable {
       throw e;
     }
     return starting;
+  }
+
+  /// Waits until the node has dropped the scratch partition with which it warms up after its start.
+  /// A test needs this before it looks at all tables or writes of a database.
+  public void awaitWarmUp() {
+    assertThat(requireNonNull(node.service()).warmUp()).succeedsWithin(Duration.ofMinutes(2));
   }
 
   /// Stops the node and starts another one on the same database, on another port.

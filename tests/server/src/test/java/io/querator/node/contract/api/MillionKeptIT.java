@@ -55,6 +55,7 @@ class MillionKeptIT {
       calls.produce(
           queue, QueueProduceItem.newBuilder().setTenant("oldest").setUtf8("x".repeat(100)));
       calls.complete(calls.lease(queue), "");
+      server.awaitWarmUp();
       String table =
           value(
               sql,

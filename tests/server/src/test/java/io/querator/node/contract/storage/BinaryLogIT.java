@@ -53,6 +53,7 @@ final class BinaryLogIT {
           TestServer server =
               TestServer.onStorages(
                   TestServer.storage(0, database.url(), database.user(), database.password()))) {
+        server.awaitWarmUp();
         double plain = copies(admin, server.queue());
         double kept = copies(admin, server.queue(info -> info.setKeep("1s")));
 

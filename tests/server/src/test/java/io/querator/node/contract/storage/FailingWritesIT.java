@@ -87,6 +87,7 @@ final class FailingWritesIT {
   @Test
   void usedUpEpochsStopOnlyTheirOwnQueue() throws Exception {
     try (TestServer server = TestServer.start()) {
+      server.awaitWarmUp();
       TestQueue usedUp = server.queue();
       long key = execute(server.database(), "SELECT partition FROM querator.fence");
       List<TestQueue> healthy = Stream.generate(server::queue).limit(7).toList();

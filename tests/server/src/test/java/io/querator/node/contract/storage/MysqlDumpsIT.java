@@ -160,6 +160,7 @@ final class MysqlDumpsIT {
     Files.writeString(folder.resolve("app.cnf"), client);
     String url = mysql.database().named("querator").url();
     server = TestServer.onStorages(TestServer.storage(0, url, "querator", "change-me"));
+    server.awaitWarmUp();
   }
 
   private static List<String> commands(Kind kind) {

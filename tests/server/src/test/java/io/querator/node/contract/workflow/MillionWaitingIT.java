@@ -51,6 +51,7 @@ class MillionWaitingIT {
 
       server.restart(() -> copy(server, origin, 1, 20_000));
       long few = heapWith(20_000, server, queue);
+      server.awaitWarmUp();
       // A reload avoids a second restart, after which this JVM would still have a stopped node's
       // buffers.
       copy(server, origin, 20_000, 1_000_000);
