@@ -1,6 +1,7 @@
 """`GiveBack(hold=True)`, and the queue setting `strict_order`, on a node and in a `Simulation`."""
 
 import json
+import os
 import pickle
 
 import httpx
@@ -11,7 +12,7 @@ from querator import Client, GiveBack, NewItem, QueratorError, Reject, Tasks, Ve
 from querator._base.verdicts import verdict_of
 from querator._worker.handlers import Result
 from querator._worker.processes.protocol import read_result, write_result
-from querator.testing import FakeQueue, Simulation
+from querator.testing import FakeQueue, Simulation, local_node
 
 
 class BaseExceptionGroup(Exception):
@@ -39,14 +40,18 @@ def hold_an_hour(_):
     raise GiveBack(3600, hold=True)
 
 
-def test_a_hold_stops_the_deliveries_of_other_items(client, queue):
-    client.produce_all(queue, map(NewItem, range(2)))
-    with Worker(queue, hold_an_hour, client=client, concurrency=1) as worker:
-        until(lambda: worker.counts.released)
-    lease = {"queue_name": queue, "client_id": "other", "batch_size": 1, "request_timeout": "50ms"}
-    with pytest.raises(QueratorError) as raised:
-        client.call("queue.lease", lease)
-    assert (raised.value.reason, client.queue_stats(queue).waiting) == ("no-items", 1)
+@pytest.mark.skipif(not os.environ.get("QUERATOR_COMMAND"), reason="set QUERATOR_COMMAND")
+def test_a_hold_stops_the_deliveries_of_other_items():
+    # A hold ends when its partition moves, and the shared cluster rebalances when other tests delete queues.
+    with local_node() as url, Client(url) as client:
+        client.create_queue("q")
+        client.produce_all("q", map(NewItem, range(2)))
+        with Worker("q", hold_an_hour, client=client, concurrency=1) as worker:
+            until(lambda: worker.counts.released)
+        lease = {"queue_name": "q", "client_id": "other", "batch_size": 1, "request_timeout": "50ms"}
+        with pytest.raises(QueratorError) as raised:
+            client.call("queue.lease", lease)
+        assert (raised.value.reason, client.queue_stats("q").waiting) == ("no-items", 1)
 
 
 @pytest.mark.parametrize(

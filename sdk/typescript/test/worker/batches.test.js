@@ -2,7 +2,8 @@
 import assert from "node:assert/strict";
 import { once } from "node:events";
 import { test } from "node:test";
-import { BatchWorker, GiveBack, Reject, RetryLater, Worker } from "querator";
+import { BatchWorker, Client, GiveBack, Reject, RetryLater, Worker } from "querator";
+import { localNode } from "querator/testing";
 import { BatchCalls, RELEASED } from "../../dist/worker/batches/batch-calls.js";
 import { BatchFilling } from "../../dist/worker/batches/batch-filling.js";
 import { BatchRecovery } from "../../dist/worker/batches/batch-recovery.js";
@@ -262,10 +263,12 @@ test("after the grace period, the outcomes so far are sent and the open items ar
   assert.deepEqual([node.outcomes, reason], [["complete a", "release b c"], "stopping"]);
 });
 
-for (const [Type, options] of [
+const WORKERS = [
   [Worker, {}],
   [BatchWorker, { batchSize: 1 }],
-]) {
+];
+
+for (const [Type, options] of WORKERS) {
   test(`a ${Type.name} releases without the hold if a node is too old for it`, async (t) => {
     const answers = { a: refusal(455), b: refusal(400, { reason: "too-old" }), c: refusal(500) };
     const node = scripted(
@@ -304,14 +307,21 @@ for (const [Type, options] of [
       assert.deepEqual([attempts, worker.counts.released], [[1], 1]);
     },
   );
+}
 
-  nodeTest(
-    `a ${Type.name} holds a partition, and logs a job that blocks its group`,
-    async ({ client, newQueue, t }) => {
-      const queue = await newQueue({ strictOrder: true });
-      const handler = (given) => {
-        throw [given].flat()[0].group ? new Reject("bad") : new GiveBack(600_000, { hold: true });
-      };
+// A hold ends when its partition moves, and the shared cluster rebalances when other tests delete their queues.
+test("on a node of its own", { skip: !process.env.QUERATOR_COMMAND && "set QUERATOR_COMMAND" }, async (parent) => {
+  const node = await localNode();
+  parent.after(node.stop);
+  const client = new Client(node.url);
+  const handler = (given) => {
+    throw [given].flat()[0].group ? new Reject("bad") : new GiveBack(600_000, { hold: true });
+  };
+
+  for (const [Type, options] of WORKERS) {
+    await parent.test(`a ${Type.name} holds a partition, and logs a job that blocks its group`, async (t) => {
+      const queue = Type.name;
+      await client.createQueue(queue, { strictOrder: true });
       const { worker, logger } = start(t, queue, handler, { client, ...options }, Type);
 
       await client.produce(queue, 1, { group: "g" });
@@ -324,9 +334,9 @@ for (const [Type, options] of [
       const lease = { queue_name: queue, client_id: "test", batch_size: 1, no_wait: true };
       const leased = await client.call("queue.lease", lease).catch((error) => assert.equal(error.reason, "no-items"));
       assert.deepEqual([leased?.items ?? [], logger.find(/permanently/)], [[], []]);
-    },
-  );
-}
+    });
+  }
+});
 
 nodeTest(
   "a batch fills from all partitions, and its leases are extended meanwhile",
