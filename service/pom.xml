@@ -5,7 +5,7 @@
   <parent>
     <groupId>io.querator</groupId>
     <artifactId>querator</artifactId>
-    <version>0.8.0-SNAPSHOT</version>
+    <version>0.8.0</version>
   </parent>
 
   <artifactId>querator-service</artifactId>
