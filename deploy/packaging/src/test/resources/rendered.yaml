@@ -9,8 +9,8 @@ metadata:
     app.kubernetes.io/instance: querator
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: querator
-    app.kubernetes.io/version: 0.8.0
-    helm.sh/chart: querator-0.8.0
+    app.kubernetes.io/version: 0.0.0
+    helm.sh/chart: querator-0.0.0
 spec:
   maxUnavailable: 1
   selector:
@@ -30,8 +30,8 @@ metadata:
     app.kubernetes.io/instance: querator
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: querator
-    app.kubernetes.io/version: 0.8.0
-    helm.sh/chart: querator-0.8.0
+    app.kubernetes.io/version: 0.0.0
+    helm.sh/chart: querator-0.0.0
 
 ---
 # Source: querator/templates/service-nodes.yaml
@@ -45,8 +45,8 @@ metadata:
     app.kubernetes.io/instance: querator
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: querator
-    app.kubernetes.io/version: 0.8.0
-    helm.sh/chart: querator-0.8.0
+    app.kubernetes.io/version: 0.0.0
+    helm.sh/chart: querator-0.0.0
 spec:
   clusterIP: None
   publishNotReadyAddresses: true
@@ -69,8 +69,8 @@ metadata:
     app.kubernetes.io/instance: querator
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: querator
-    app.kubernetes.io/version: 0.8.0
-    helm.sh/chart: querator-0.8.0
+    app.kubernetes.io/version: 0.0.0
+    helm.sh/chart: querator-0.0.0
 spec:
   publishNotReadyAddresses: true
   selector:
@@ -88,8 +88,8 @@ metadata:
     app.kubernetes.io/instance: querator
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: querator
-    app.kubernetes.io/version: 0.8.0
-    helm.sh/chart: querator-0.8.0
+    app.kubernetes.io/version: 0.0.0
+    helm.sh/chart: querator-0.0.0
 spec:
   publishNotReadyAddresses: true
   selector:
@@ -107,8 +107,8 @@ metadata:
     app.kubernetes.io/instance: querator
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: querator
-    app.kubernetes.io/version: 0.8.0
-    helm.sh/chart: querator-0.8.0
+    app.kubernetes.io/version: 0.0.0
+    helm.sh/chart: querator-0.0.0
 spec:
   publishNotReadyAddresses: true
   selector:
@@ -127,8 +127,8 @@ metadata:
     app.kubernetes.io/instance: querator
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: querator
-    app.kubernetes.io/version: 0.8.0
-    helm.sh/chart: querator-0.8.0
+    app.kubernetes.io/version: 0.0.0
+    helm.sh/chart: querator-0.0.0
 spec:
   type: ClusterIP
   selector:
@@ -149,11 +149,11 @@ metadata:
     app.kubernetes.io/instance: querator
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: querator
-    app.kubernetes.io/version: 0.8.0
-    helm.sh/chart: querator-0.8.0
+    app.kubernetes.io/version: 0.0.0
+    helm.sh/chart: querator-0.0.0
   annotations:
     querator/cluster: 3 seeds without TLS
-    querator/pod-template: 23d343ff0119d1759fe468bcfd2924dcc492cbd73e720494fc0915058f5c0d85
+    querator/pod-template: b91307474724b0bc549623a0a5a8c199f840c453d1f11db5bd16007f1489361e
 spec:
   replicas: 3
   serviceName: querator-nodes
@@ -174,8 +174,8 @@ spec:
         app.kubernetes.io/instance: querator
         app.kubernetes.io/managed-by: Helm
         app.kubernetes.io/name: querator
-        app.kubernetes.io/version: 0.8.0
-        helm.sh/chart: querator-0.8.0
+        app.kubernetes.io/version: 0.0.0
+        helm.sh/chart: querator-0.0.0
       annotations:
         cluster-autoscaler.kubernetes.io/safe-to-evict-local-volumes: tmp,data
         querator/settings: |
@@ -208,7 +208,7 @@ spec:
         whenUnsatisfiable: ScheduleAnyway
       containers:
         - name: querator
-          image: "registry.example.com/querator:0.8.0"
+          image: "registry.example.com/querator:0.0.0"
           imagePullPolicy: IfNotPresent
           securityContext:
             allowPrivilegeEscalation: false

@@ -49,7 +49,7 @@ final class ChartIT {
 
   @Test
   void rendersWhatIsStored() throws IOException {
-    assertThat(Release.render(shell, "--skip-tests").manifests().documents())
+    assertThat(Yaml.parse(shell.run("\"$ROOT\"/deploy/packaging/render-chart")).documents())
         .as("deploy/packaging/TESTS.md says how to store a change")
         .containsExactlyInAnyOrderElementsOf(
             Yaml.read("deploy/packaging/src/test/resources/rendered.yaml").documents());
