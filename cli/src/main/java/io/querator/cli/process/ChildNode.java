@@ -272,7 +272,8 @@ public final class ChildNode {
 
   /// Sends SIGTERM, and kills the node if it has not exited within `patience`.
   public void stop(Duration patience) {
-    process.destroy();
+    // Process.destroy would also close the pipe, so the node would lose the rest of its log.
+    process.toHandle().destroy();
     try {
       if (!process.waitFor(patience.toMillis(), TimeUnit.MILLISECONDS)) {
         kill();

@@ -8,13 +8,17 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Consumer;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/// Waits for shell scripts that stand in for a slow node and for a hanging node.
+/// Starts and stops shell scripts that stand in for nodes.
 @Tag("slow")
 final class ChildNodeTest {
+  private static final Duration PATIENCE = Duration.ofSeconds(30);
+
   @Test
   void waitsLongerThanItsPatienceWhileTheNodePrints(@TempDir Path directory)
       throws IOException, InterruptedException {
@@ -44,8 +48,37 @@ final class ChildNodeTest {
     }
   }
 
+  @Test
+  void passesOnWhatANodePrintsWhileItStops(@TempDir Path directory)
+      throws IOException, InterruptedException {
+    CompletableFuture<String> lastLine = new CompletableFuture<>();
+    ChildNode node =
+        start(
+            directory,
+            """
+            trap 'sleep 0.2; echo stopped; exit' TERM
+            echo '{"message": "ready", "port": 7}'
+            while sleep 0.1; do :; done
+            """,
+            line -> {
+              if (!line.contains("ready")) {
+                lastLine.complete(line);
+              }
+            });
+    node.awaitReady(PATIENCE);
+
+    node.stop(PATIENCE);
+
+    assertThat(lastLine).succeedsWithin(PATIENCE).isEqualTo("stopped");
+  }
+
   private static ChildNode start(Path directory, String script) throws IOException {
+    return start(directory, script, _ -> {});
+  }
+
+  private static ChildNode start(Path directory, String script, Consumer<String> log)
+      throws IOException {
     return ChildNode.start(
-        directory, List.of("sh", "-c", script), List.of("unused"), List.of(), Map.of(), _ -> {});
+        directory, List.of("sh", "-c", script), List.of("unused"), List.of(), Map.of(), log);
   }
 }
