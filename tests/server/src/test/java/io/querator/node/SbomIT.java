@@ -9,6 +9,7 @@ import java.io.File;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.jar.JarFile;
 import org.junit.jupiter.api.Test;
 
 /// Needs a build with `-P sbom`, as that of CI.
@@ -28,13 +29,22 @@ final class SbomIT {
             .readTree(sbom)
             .path("components")
             .valueStream()
-            .map(SbomIT::fileName)
+            .map(SbomIT::libraryPath)
             .toList();
 
-    assertThat(TARGET.resolve("lib").toFile().list()).containsExactlyInAnyOrderElementsOf(named);
+    assertThat(classPath(jar)).containsExactlyInAnyOrderElementsOf(named);
+    assertThat(named).allSatisfy(library -> assertThat(TARGET.resolve(library)).isRegularFile());
   }
 
-  private static String fileName(JsonNode component) {
-    return component.path("name").asText() + "-" + component.path("version").asText() + ".jar";
+  /// The manifest decides what a node loads, because `lib` also keeps the jars of earlier builds.
+  private static List<String> classPath(File jar) throws IOException {
+    try (JarFile file = new JarFile(jar)) {
+      return List.of(file.getManifest().getMainAttributes().getValue("Class-Path").split(" "));
+    }
+  }
+
+  private static String libraryPath(JsonNode component) {
+    return "lib/%s-%s.jar"
+        .formatted(component.path("name").asText(), component.path("version").asText());
   }
 }
