@@ -309,8 +309,10 @@ for (const [Type, options] of WORKERS) {
   );
 }
 
+const WITH_OWN_NODE = { skip: !process.env.QUERATOR_COMMAND && "set QUERATOR_COMMAND", timeout: 120_000 };
+
 // A hold ends when its partition moves, and the shared cluster rebalances when other tests delete their queues.
-test("on a node of its own", { skip: !process.env.QUERATOR_COMMAND && "set QUERATOR_COMMAND" }, async (parent) => {
+test("on a node of its own", WITH_OWN_NODE, async (parent) => {
   const node = await localNode();
   parent.after(node.stop);
   const client = new Client(node.url);
