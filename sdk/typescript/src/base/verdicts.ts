@@ -42,7 +42,8 @@ export class GiveBack extends Error {
 
   /**
    * With `hold`, the item's partition delivers nothing to any worker during the delay, but for an hour at most. Use it
-   * when a provider answers 429. It needs nodes of version 0.8.0, and a failover may end the hold.
+   * when a provider answers 429. It needs nodes of version 0.8.0. The hold ends early if the partition moves to
+   * another node, or if its owner restarts.
    */
   constructor(
     readonly delayMs = 0,

@@ -5463,7 +5463,7 @@ components:
           x-protobuf-number: 5
           x-protobuf-type: string
         hold:
-          description: Makes the partition deliver no items for this long, as after a response with `Retry-After`. At most 1h. It does not shorten an earlier hold, and applies even if the ids are no longer leased. A failover may end it.
+          description: Makes the partition deliver no items for this long, as after a response with `Retry-After`. At most 1h. It does not shorten an earlier hold, and applies even if the ids are no longer leased. It ends early if the partition moves to another node, or if its owner restarts.
           type: string
           format: go-duration
           x-protobuf-name: hold

@@ -27,8 +27,8 @@ public final class GiveBack extends Verdict {
   /// Like [#GiveBack(Duration)], but the item's partition also delivers nothing to any worker for
   /// that time, up to an hour. Use it when a service answers 429 with `Retry-After`.
   ///
-  /// A failover may end the hold early. If a node is older than 0.8.0, the worker logs a warning,
-  /// and releases the item without the hold.
+  /// The hold ends early if the partition moves to another node, or if its owner restarts. If a
+  /// node is older than 0.8.0, the worker logs a warning, and releases the item without the hold.
   public static GiveBack holding(Duration delay) {
     return new GiveBack(delay, true);
   }
