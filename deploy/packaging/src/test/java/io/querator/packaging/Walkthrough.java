@@ -68,7 +68,7 @@ final class Walkthrough implements AutoCloseable {
     this(claimed(test, page), directory);
   }
 
-  /// The same for a part of the claimed commands.
+  /// Runs only `commands`, such as those of one section.
   Walkthrough(List<PrintedCommand> commands, Path directory) throws IOException {
     this.directory = directory;
     remaining = new ArrayDeque<>(commands);
