@@ -209,6 +209,31 @@ final class LauncherIT {
   }
 
   @Test
+  void aSecondSignalDoesNotEndTheCleanUpOfATraining() throws Exception {
+    executable(
+        Files.createDirectories(home.resolve("jdk/bin")).resolve("java"),
+        """
+        #!/bin/sh
+        [ "$3" != --version ] || exit 0
+        trap 'kill $PPID; exit' TERM
+        touch "$HOME/training"
+        while sleep 0.1; do :; done
+        """);
+    Map<String, String> environment = environment();
+    environment.put("JAVA_HOME", home.resolve("jdk").toString());
+    environment.put("TMPDIR", elsewhere.toString());
+    Process training =
+        start(environment, REPOSITORY.resolve("bin/aot-cache"), List.of("querator.jar"));
+    await().until(() -> Files.exists(home.resolve("training")));
+    assertThat(elsewhere).isNotEmptyDirectory();
+
+    training.toHandle().destroy();
+
+    assertThat(finish(training).status()).isEqualTo(143);
+    assertThat(elsewhere).isEmptyDirectory();
+  }
+
+  @Test
   void doesNotRepeatATrainingThatFailed() throws Exception {
     launch();
     executable(checkout.resolve("bin/aot-cache"), "#!/bin/sh\necho no room >&2\nexit 1\n");
