@@ -24,7 +24,7 @@ class Network:
     epochs: int = 0
 
     @staticmethod
-    def untrained(seed: int) -> "Network":
+    def untrained(seed: int) -> Network:
         gauss = random.Random(seed).gauss
         hidden = [[gauss(0, 1) for _ in range(3)] for _ in range(HIDDEN_UNITS)]
         return Network(hidden, [gauss(0, 1) for _ in range(HIDDEN_UNITS)])

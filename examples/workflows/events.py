@@ -1,13 +1,13 @@
 """Gives events to two teams, and then replays them for a third."""
 
-from datetime import datetime, timedelta, timezone
+from datetime import UTC, datetime, timedelta
 from queue import SimpleQueue
 
 from querator import Client, Item, Worker
 
 # The same constant at every start keeps the subscription's progress. A time such as "yesterday" would
 # replace the subscription at each start, and deliver its events again.
-SINCE = datetime(2026, 1, 1, tzinfo=timezone.utc)
+SINCE = datetime(2026, 1, 1, tzinfo=UTC)
 
 seen: SimpleQueue[str] = SimpleQueue()
 

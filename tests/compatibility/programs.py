@@ -86,10 +86,7 @@ def python_names(release: Release) -> str:
 def python_hosts(release: Release) -> str:
     """Runs the tests with Django 6, gunicorn, uWSGI and uvicorn, on an installed copy of the SDK."""
     venv, constraints = WORK / "hosts", "constraints/dev.txt"
-    python = Path(os.environ.get("QUERATOR_TEST_PYTHON_BIN", ""), "python3")
-    if run(python, "-c", "import sys; print(sys.version_info >= (3, 12))").strip() != "True":
-        raise CheckFailed("Django 6 needs Python 3.12. Set QUERATOR_TEST_PYTHON_BIN to its bin directory.")
-    run(python, "-m", "venv", "--without-pip", venv)
+    run(sys.executable, "-m", "venv", "--without-pip", venv)
     run(
         *(sys.executable, "-m", "pip", "--python", venv, "install", "--quiet", "--no-compile"),
         *(".[django,otel]", "psycopg[binary]", "sqlalchemy", "--requirement", "tests/hosts/requirements.txt"),

@@ -107,7 +107,7 @@ class Side:
         self._worker = self._python(self.recipe.worker)
         self._producer = self._python(self.recipe.producer, stdin=subprocess.PIPE, stdout=subprocess.PIPE)
 
-    def _python(self, arguments: str, **options: int) -> "subprocess.Popen[str]":
+    def _python(self, arguments: str, **options: int) -> subprocess.Popen[str]:
         environment = {
             "BENCHMARK_URL": self._server.url,
             "BENCHMARK_BACKEND_URL": self._backend.url,

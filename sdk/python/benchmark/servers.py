@@ -50,7 +50,7 @@ class Servers(ExitStack):
         super().__init__()
         self.folder = folder
 
-    def start(self, name: str, *command: str, env: dict[str, str], **options: Any) -> "subprocess.Popen[str]":
+    def start(self, name: str, *command: str, env: dict[str, str], **options: Any) -> subprocess.Popen[str]:
         """The process's output goes to the log `name`."""
         log = self.enter_context((self.folder / f"{name}.log").open("a"))
         options = {"stdin": subprocess.DEVNULL, "stdout": log, "cwd": self.folder} | options
@@ -64,7 +64,7 @@ class Servers(ExitStack):
     def fail(self, name: str, problem: str) -> None:
         sys.exit(f"{name} {problem}:\n{(self.folder / f'{name}.log').read_text()[-4000:]}")
 
-    def _await(self, name: str, process: "subprocess.Popen[str]", is_ready: Callable[[], object]) -> None:
+    def _await(self, name: str, process: subprocess.Popen[str], is_ready: Callable[[], object]) -> None:
         deadline = time.monotonic() + _START_SECONDS
         while process.poll() is None and time.monotonic() < deadline:
             with suppress(ConnectionError, TimeoutError, httpx.TransportError):  # It does not listen yet.
@@ -160,7 +160,7 @@ def _listens(port: int) -> bool:
         return True
 
 
-def stop(process: "subprocess.Popen[str]") -> None:
+def stop(process: subprocess.Popen[str]) -> None:
     with suppress(ProcessLookupError, subprocess.TimeoutExpired):
         os.killpg(process.pid, signal.SIGTERM)
         process.wait(_STOP_SECONDS)

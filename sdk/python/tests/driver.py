@@ -102,7 +102,7 @@ def working(item):
             raise Reject(f"rejected {job.name}")
     try:
         yield {"sleep": seconds, "linger": FOR_EVER}.get(action, 0)
-    except (Cancelled, asyncio.CancelledError):
+    except Cancelled, asyncio.CancelledError:
         say(f"cancelled {job.name}")
         if item.cancel_message:
             say(f"message {job.name} {item.cancel_message}")
@@ -181,7 +181,7 @@ def batch_actions(items):
 def saying_if_cancelled(item):
     try:
         yield
-    except (Cancelled, asyncio.CancelledError):
+    except Cancelled, asyncio.CancelledError:
         say(f"cancelled {item.payload.name}")
         raise
 

@@ -1,9 +1,7 @@
 """A program that is only type-checked. Each line with `type: ignore` is a mistake that mypy must report."""
 
 from dataclasses import dataclass
-from typing import Any
-
-from typing_extensions import assert_type
+from typing import Any, assert_type
 
 from querator import Done, Failed, Item, Job, Tasks
 

@@ -101,7 +101,7 @@ def apply_stored_names() -> None:
             setattr(module, each.__name__, each)
             first_line = vars(each).get("__firstlineno__")
             each.__module__ = name
-            if first_line:  # Python 3.13 deletes it when the module changes, but `inspect` needs it.
+            if first_line:  # Python deletes it when the module changes, but `inspect` needs it.
                 each.__firstlineno__ = first_line
     # `Item` is not in the file of `NewItem`, so it needs its real module name for `inspect` and `typing`.
     vars(sys.modules["querator._items"])["Item"] = Item

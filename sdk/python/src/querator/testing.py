@@ -203,7 +203,7 @@ def _leased(handlers: Handlers, fields: Json, attempts: int, queue: str | None) 
 
 
 def _continue(item: Item[Any], step: int, memo: object, parts: Sequence[Part]) -> None:
-    def fetch(pivot: int) -> "Future[Page]":
+    def fetch(pivot: int) -> Future[Page]:
         page: Future[Page] = Future()
         written = [{**vars(each), "part": each.number, "result": to_json(each.result)} for each in parts]
         page.set_result({"items": [each for each in written if each["part"] >= pivot]})

@@ -10,8 +10,6 @@ from support import Tap, stored, until
 from querator import Client, GiveBack, NewItem, QueratorError, Reject, RetryLater, Verdict, Worker
 from querator.testing import run_item
 
-needs_groups = pytest.mark.skipif(sys.version_info < (3, 11), reason="needs TaskGroup")
-
 
 class UnprintableError(Exception):
     def __str__(self):
@@ -58,7 +56,6 @@ def test_a_cycle_of_causes_ends():
     assert verdict_of(caused(first, caused(KeyError(2), first))).error == "KeyError: 1; caused by KeyError: 2"
 
 
-@needs_groups
 def test_the_error_names_the_members_of_a_group():
     verdict = verdict_of_tasks(KeyError("customer"), Reject("never"))
     assert verdict.action == "retry"
@@ -66,7 +63,6 @@ def test_the_error_names_the_members_of_a_group():
     assert "never" in verdict.error
 
 
-@needs_groups
 @pytest.mark.parametrize(
     ("errors", "verdict"),
     [

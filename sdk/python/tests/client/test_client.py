@@ -3,7 +3,7 @@ import inspect
 import multiprocessing
 import threading
 from concurrent.futures import ThreadPoolExecutor
-from datetime import datetime, timedelta, timezone
+from datetime import UTC, datetime, timedelta
 
 import httpx
 import pytest
@@ -65,7 +65,7 @@ def test_an_item_with_its_own_key_shares_no_call(url, client, queue):
 def test_creates_a_queue_once_and_schedules_items(client, queue):
     assert not client.create_queue(queue)
     later = timedelta(days=3)
-    client.produce_all(queue, [NewItem(1, delay=later), NewItem(2, delay=datetime.now(timezone.utc) + later)])
+    client.produce_all(queue, [NewItem(1, delay=later), NewItem(2, delay=datetime.now(UTC) + later)])
     assert len(client.call("storage/scheduled.list", {"queue_name": queue})["items"]) == 2
 
 

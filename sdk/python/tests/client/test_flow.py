@@ -1,7 +1,7 @@
 import asyncio
 import json
 from dataclasses import replace
-from datetime import datetime, timedelta, timezone
+from datetime import UTC, datetime, timedelta
 
 import httpx
 import pytest
@@ -66,7 +66,7 @@ def test_a_new_flow_leaves_the_other_settings(client, queue):
 def test_a_schedule_is_put_run_listed_and_deleted(client, queue):
     leap = Schedule("leap", NewItem(1), cron="0 12 29 2 *", time_zone="Asia/Tokyo", catch_up=60, jitter=1)
     first = client.put_schedule(queue, leap).next[0]
-    assert first > datetime.now(timezone.utc)
+    assert first > datetime.now(UTC)
     assert (first.month, first.day, first.hour) == (2, 29, 3)
     client.put_schedule(queue, Schedule("often", NewItem(2), every=90, overlap="allow", paused=True))
 

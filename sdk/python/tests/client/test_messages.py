@@ -1,6 +1,6 @@
 """Compares each field that the package writes or reads with openapi.yaml."""
 
-from datetime import datetime, timezone
+from datetime import UTC, datetime
 from pathlib import Path
 
 import httpx
@@ -38,7 +38,7 @@ class Message(dict):
         self.known = known
 
     def get(self, name, default=None):
-        return self[name] if name in self else default  # noqa: SIM401
+        return self[name] if name in self else default
 
     def __contains__(self, name):
         assert name in self.known
@@ -82,7 +82,7 @@ def test_the_fields_are_those_of_openapi(calls, client, queue):
     items = [
         NewItem(1, kind="slow", reference="r", headers={"a": "b"}, priority=1),
         NewItem(b"2", kind="retry", delay=0.001, tenant="t", group="g", unique=9, replace=True, max_delay=9),
-        NewItem(3, delay=datetime.now(timezone.utc)),
+        NewItem(3, delay=datetime.now(UTC)),
     ]
     client.produce_all(queue, items, idempotency_key="k")
     with Worker(queue, handle, client=client):

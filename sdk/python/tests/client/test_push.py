@@ -9,7 +9,7 @@ import shutil
 import sys
 import threading
 import uuid
-from datetime import datetime, timezone
+from datetime import UTC, datetime
 from http.server import BaseHTTPRequestHandler, ThreadingHTTPServer
 from pathlib import Path
 from queue import SimpleQueue
@@ -172,7 +172,7 @@ def test_passes_a_cloudevent_through_once(node, client, queue, receiver, format,
         "source": "/shop",
         "type": "order.paid",
         "subject": "é 100%",
-        "time": datetime(2030, 1, 2, 3, 4, 5, tzinfo=timezone.utc),
+        "time": datetime(2030, 1, 2, 3, 4, 5, tzinfo=UTC),
         "datacontenttype": media_type,
         "shard": "7",
     }

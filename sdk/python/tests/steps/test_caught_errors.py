@@ -3,7 +3,6 @@
 import asyncio
 import json
 import subprocess
-import sys
 from concurrent.futures import ThreadPoolExecutor
 from contextlib import nullcontext, suppress
 from decimal import Decimal
@@ -157,9 +156,8 @@ ERRORS = [
     json.JSONDecodeError("Expecting value", "{", 1),
     subprocess.CalledProcessError(3, ["ffmpeg"], output="text"),
     RetryLater(5, "busy"),
+    ExceptionGroup("several", [OSError("a"), Declined(code=1)]),
 ]
-if sys.version_info >= (3, 11):
-    ERRORS.append(ExceptionGroup("several", [OSError("a"), Declined(code=1)]))  # noqa: F821
 
 
 @pytest.mark.parametrize("error", ERRORS, ids=lambda each: type(each).__name__)

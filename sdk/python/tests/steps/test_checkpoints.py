@@ -1,7 +1,6 @@
 """Checkpoints. Tests with the fixture `world` run on a node, in a `Simulation`, and in one that crashes."""
 
 import asyncio
-import sys
 import threading
 from concurrent.futures import ThreadPoolExecutor
 from contextlib import contextmanager, suppress
@@ -250,9 +249,6 @@ def test_a_task_group_does_not_cancel_a_step_because_of_a_wait():
 
     async def handle(item):
         branches = [item.once_async("slow", slow), item.pause_async("nap", 400 * 86400)]
-        if sys.version_info < (3, 11):
-            await asyncio.gather(*branches)
-            return
         async with asyncio.TaskGroup() as group:
             for each in branches:
                 group.create_task(each)

@@ -7,7 +7,6 @@ import asyncio
 import logging
 import os
 import random
-import sys
 from itertools import chain, count
 
 import pytest
@@ -20,7 +19,7 @@ SEED = int(os.environ.get("SEED", 0))
 PROGRAMS = int(os.environ.get("PROGRAMS", 6))
 WAITS = ["pause", "reminder", "signal", "timeout"]
 LEAVES = ["step", "step", "step", "numbered", "nested", "reject", "attempts", "raise", *WAITS]
-FORKS = ["gather", "settled"] + ["group"] * (sys.version_info >= (3, 11))
+FORKS = ["gather", "settled", "group"]
 
 
 def generate(rng, names, depth=0):
@@ -119,7 +118,7 @@ class Attempt:
             case _:
                 try:
                     await self.fork(kind, branches)
-                except BaseException as error:  # This stands for `except* Reject`, which needs Python 3.11.
+                except BaseException as error:  # Unlike `except* Reject`, this drops the other errors.
                     if not (rejections := [each for each in leaves_of(error) if isinstance(each, Reject)]):
                         raise
                     self.seen += [f"caught {each}" for each in rejections]

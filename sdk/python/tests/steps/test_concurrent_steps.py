@@ -1,7 +1,6 @@
 """In asyncio, a replay gets the outcomes of concurrent calls in the order in which the first run got them."""
 
 import asyncio
-import sys
 
 import httpx
 import pytest
@@ -11,7 +10,7 @@ from worlds import Effects, simulated
 from querator import Client, Reject, Worker, current_item
 
 STRICT = {"strict": "0.6"}
-task_groups = pytest.mark.parametrize("fork", ["group"] * (sys.version_info >= (3, 11)) + ["gather"])
+task_groups = pytest.mark.parametrize("fork", ["group", "gather"])
 
 
 async def after(condition, then=lambda: None):

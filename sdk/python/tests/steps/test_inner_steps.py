@@ -1,7 +1,6 @@
 """A replay skips the steps inside a stored step, so that step must not hide one that has not finished."""
 
 import asyncio
-import sys
 import threading
 from concurrent.futures import ThreadPoolExecutor, wait
 from contextlib import suppress
@@ -169,7 +168,7 @@ def test_no_fallback_follows_a_cancelled_inner_step_while_the_attempt_is_failing
         async def pay():
             try:
                 await asyncio.wait_for(item.once_async("card", asyncio.Event().wait), 0.01)
-            except asyncio.TimeoutError:
+            except TimeoutError:
                 await item.once_async("invoice", effects.step("invoice"))
 
         mail = effects.step("mail", OSError())
@@ -181,7 +180,6 @@ def test_no_fallback_follows_a_cancelled_inner_step_while_the_attempt_is_failing
     assert "invoice" not in effects
 
 
-@pytest.mark.skipif(sys.version_info < (3, 11), reason="task groups need Python 3.11")
 @pytest.mark.parametrize(("error", "attempts"), [(OSError(), None), (OSError(), 2), (Reject("no"), None)])
 def test_a_task_group_inside_a_step_lets_its_other_steps_finish(error, attempts):
     async def hotel():

@@ -1,7 +1,6 @@
 """The errors of steps in 0.6, where Python has more cases than tests/replay.json."""
 
 import asyncio
-import sys
 import threading
 from concurrent.futures import ThreadPoolExecutor, wait
 from contextlib import contextmanager, suppress
@@ -13,8 +12,6 @@ from worlds import Effects, simulated
 from querator import Dead, Done, NewItem, Reject, RetryLater, Tasks, Worker, current_item
 from querator._base.strictness import warn_once
 from querator.testing import Simulation, run_item
-
-needs_task_groups = pytest.mark.skipif(sys.version_info < (3, 11), reason="task groups need Python 3.11")
 
 
 def attempt(handler):
@@ -95,7 +92,7 @@ def test_no_fallback_follows_a_cancelled_step(attempts):
     async def handle(item):
         try:
             await asyncio.wait_for(item.once_async("card", asyncio.Event().wait, attempts=attempts), 0.01)
-        except asyncio.TimeoutError:
+        except TimeoutError:
             await item.once_async("invoice", effects.step("invoice"))
 
     effects = Effects()
@@ -104,7 +101,6 @@ def test_no_fallback_follows_a_cancelled_step(attempts):
     assert "put a timeout or a race inside" in verdict.error
 
 
-@needs_task_groups
 @pytest.mark.parametrize("attempts", [None, 2])
 def test_a_task_group_does_not_cancel_the_steps_beside_a_failed_one(attempts, caplog):
     async def handle(item):
@@ -133,7 +129,6 @@ def test_the_log_names_a_failed_step_that_has_no_attempts(caplog):
     assert any("error of a step" in line and "invoice" in line for line in caplog.messages)
 
 
-@needs_task_groups
 def test_a_task_group_can_wait_and_gather(world, caplog):
     async def handle(item):
         if item.part is None:
@@ -234,7 +229,6 @@ def test_the_longest_delay_of_concurrent_steps_applies():
     assert attempt(handle).delay == 600
 
 
-@needs_task_groups
 def test_a_handler_recovers_from_a_rejection_in_a_task_group():
     async def hotel():
         effects.append("hotel")

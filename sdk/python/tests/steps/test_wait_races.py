@@ -2,7 +2,6 @@
 
 import asyncio
 import re
-import sys
 
 import pytest
 from support import until
@@ -105,7 +104,7 @@ def test_waits_that_all_get_to_their_end_are_no_race():
     assert effects == ["b", "a"]
 
 
-@pytest.mark.parametrize("fork", ["group"] * (sys.version_info >= (3, 11)) + ["gather"])
+@pytest.mark.parametrize("fork", ["group", "gather"])
 def test_a_wait_that_is_cancelled_after_an_error_is_no_race(fork):
     async def refuse():
         await asyncio.sleep(0)

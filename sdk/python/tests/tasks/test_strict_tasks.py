@@ -2,20 +2,19 @@
 
 import asyncio
 import functools
-import sys
 from collections.abc import Awaitable, Iterable, Sequence
 from dataclasses import dataclass
-from datetime import date, datetime, timedelta, timezone
+from datetime import UTC, date, datetime, timedelta
 from decimal import Decimal
 from enum import Enum
 from pathlib import Path
-from typing import Any, NamedTuple, NewType
+from typing import Any, NamedTuple, NewType, NotRequired, ReadOnly
 from uuid import UUID
 
 import pytest
 from pydantic import BaseModel, ConfigDict, TypeAdapter
 from support import typed
-from typing_extensions import NotRequired, ReadOnly, TypeAliasType, TypedDict
+from typing_extensions import TypedDict
 
 from querator import NewItem, QueratorError, RetryLater, Tasks, Worker, current_item
 from querator._base.strictness import warn_once
@@ -23,8 +22,8 @@ from querator._values.stored_values import argument_type, read_typed, return_typ
 from querator.testing import Simulation, run_item
 
 UserId = NewType("UserId", int)
-Pair = TypeAliasType("Pair", tuple[int, Path])
-NOON = datetime(2030, 1, 2, 12, tzinfo=timezone.utc)
+type Pair = tuple[int, Path]
+NOON = datetime(2030, 1, 2, 12, tzinfo=UTC)
 
 
 class Colour(Enum):
@@ -248,7 +247,7 @@ def test_only_the_listed_exceptions_are_retried(error, action):
         async with asyncio.TaskGroup() as group:
             group.create_task(fail_async())
 
-    for function in (fail, fail_in_group if sys.version_info >= (3, 11) else fail_async):
+    for function in (fail, fail_in_group):
         verdict = verdict_after(function, retry_on=(ConnectionError,))
         assert (verdict.action, "why" in verdict.error) == (action, True)
     assert verdict_after(fail, retry_on=ConnectionError, max_attempts=1).action == "reject"

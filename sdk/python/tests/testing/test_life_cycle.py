@@ -18,7 +18,7 @@ def contains(value: Any, pattern: Any) -> bool:
     if isinstance(pattern, dict):
         return all(name in value and contains(value[name], each) for name, each in pattern.items())
     if isinstance(pattern, list):
-        return len(value) >= len(pattern) and all(map(contains, value, pattern))
+        return len(value) >= len(pattern) and all(map(contains, value, pattern, strict=False))
     return bool(value == pattern)
 
 

@@ -1,7 +1,7 @@
 """A handler gets what was produced, or the produce raises."""
 
 from dataclasses import KW_ONLY, dataclass, field
-from datetime import date, datetime, timezone
+from datetime import UTC, date, datetime
 from decimal import Decimal
 from typing import Any, ClassVar, Literal, TypedDict
 
@@ -160,7 +160,7 @@ def test_reads_numbers_and_times_as_other_languages_write_them():
     with pytest.raises(ValueError, match="must be Decimal"):
         decode(b'{"price": true}', "", Priced)
     time = decode(b'"2030-01-02T03:04:05.123456789Z"', "json", datetime)
-    assert time == datetime(2030, 1, 2, 3, 4, 5, 123456, timezone.utc)
+    assert time == datetime(2030, 1, 2, 3, 4, 5, 123456, UTC)
 
 
 @pytest.mark.parametrize(

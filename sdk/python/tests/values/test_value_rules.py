@@ -5,7 +5,7 @@ import random
 import re
 from contextlib import nullcontext
 from dataclasses import dataclass, field, make_dataclass
-from datetime import date, datetime, timedelta, timezone
+from datetime import UTC, date, datetime, timedelta
 from decimal import Decimal
 from enum import IntEnum
 from typing import Any, TypedDict
@@ -128,7 +128,7 @@ def generate(rng, depth=0):
         Level.LOW,
         b"\xff",
     ]
-    leaves += [UUID(int=7), timedelta(seconds=rng.random()), BERLIN.date(), BERLIN.astimezone(timezone.utc)]
+    leaves += [UUID(int=7), timedelta(seconds=rng.random()), BERLIN.date(), BERLIN.astimezone(UTC)]
     if depth == 3 or rng.random() < 0.25:
         wanted, is_declared = type(value := rng.choice(leaves)), True
     else:

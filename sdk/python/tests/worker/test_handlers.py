@@ -3,7 +3,7 @@ import functools
 import os
 from contextlib import contextmanager
 from dataclasses import dataclass, field
-from datetime import datetime, timezone
+from datetime import UTC, datetime
 from decimal import Decimal
 from enum import Enum
 from typing import Any, Literal, TypedDict
@@ -69,7 +69,7 @@ def test_the_end_of_a_handler_gives_the_verdict(raised, verdict):
         (Customer, Customer(fullName="Ada")),
         (Address, {"town": "Zürich"}),
         (dict[str, Decimal], {"a": Decimal("0.10")}),
-        (list[Size | UUID | datetime], [Size.SMALL, uuid4(), datetime.now(timezone.utc)]),
+        (list[Size | UUID | datetime], [Size.SMALL, uuid4(), datetime.now(UTC)]),
         (Literal["a"], "a"),
         (float, 1),
         (str, '"quoted"'),

@@ -15,19 +15,12 @@ from querator._worker.processes.protocol import read_result, write_result
 from querator.testing import FakeQueue, Simulation, local_node
 
 
-class BaseExceptionGroup(Exception):
-    """Python 3.10 has none, and the SDK goes by the name."""
-
-    def __init__(self, *exceptions):
-        self.exceptions = exceptions
-
-
 def test_a_verdict_holds_only_if_asked_to_and_for_some_time():
     class OwnHold(GiveBack):
         hold = True
 
     holding = pickle.loads(pickle.dumps(GiveBack(5, hold=True)))
-    assert verdict_of(BaseExceptionGroup(GiveBack(9), holding)) == Verdict("release", 9, hold=True)
+    assert verdict_of(ExceptionGroup("", [GiveBack(9), holding])) == Verdict("release", 9, hold=True)
     assert not any(verdict_of(each).hold for each in (GiveBack(5), GiveBack(0, hold=True), OwnHold(5)))
 
 

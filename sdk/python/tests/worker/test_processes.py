@@ -83,8 +83,6 @@ def test_works_after_the_main_thread_has_ended(url, client, queue):
         atexit.register(lambda: Client().produce(QUEUE, "at exit"))
         threading.Thread(target=late).start()
     """
-    if (3, 12) <= sys.version_info < (3, 12, 3):
-        pytest.skip("these versions of Python start no thread after the main thread has ended")
     with program(source, url.replace("127.0.0.1", "localhost"), queue) as process:
         assert output_of(process) == "blocking\nasync\n"
     assert len(stored(client, queue)) == 1

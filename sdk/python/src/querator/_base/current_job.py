@@ -1,7 +1,5 @@
 """Tracks which job the current thread or asyncio task is handling."""
 
-from __future__ import annotations
-
 from contextvars import ContextVar
 from typing import TYPE_CHECKING, Any
 

@@ -39,6 +39,5 @@ def parse(text: str) -> float:
 
 
 def parse_time(text: str) -> datetime:
-    """Reads an RFC 3339 time. Python 3.10 accepts neither `Z` nor fractions of other than 3 or 6 digits."""
-    padded = re.sub(r"\.(\d+)", lambda fraction: f".{fraction[1][:6]:0<6}", text)
-    return datetime.fromisoformat(padded.replace("Z", "+00:00"))
+    """Reads an RFC 3339 time, to the microsecond."""
+    return datetime.fromisoformat(text)

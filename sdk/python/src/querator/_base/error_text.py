@@ -48,7 +48,7 @@ def storable_text(text: str) -> str:
 
 
 def members(error: BaseException) -> Sequence[BaseException]:
-    """The members of an exception group. It goes by name, to include the backport for Python 3.10."""
+    """The members of an exception group. It goes by name, so it includes imitations of that class."""
     is_group = any(base.__name__ == "BaseExceptionGroup" for base in type(error).__mro__)
     return getattr(error, "exceptions", ()) if is_group else ()
 

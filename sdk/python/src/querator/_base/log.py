@@ -34,14 +34,14 @@ def warn(message: str, cause: BaseException | None = None, **values: object) -> 
 
 
 def warn_of_all(
-    items: "Sequence[Item[Any]]", message: str, cause: BaseException | None, **values: object
+    items: Sequence[Item[Any]], message: str, cause: BaseException | None, **values: object
 ) -> None:
     """Warns of a call of a batch handler."""
     subject = about(items[0]) if len(items) == 1 else {"queue": items[0].queue, "items": len(items)}
     _log(logging.WARNING, message, cause, subject | values, masked=items[0]._attempt.policy.since_0_6)
 
 
-def warn_of(item: "Item[Any]", message: str, cause: BaseException | None = None, **values: object) -> None:
+def warn_of(item: Item[Any], message: str, cause: BaseException | None = None, **values: object) -> None:
     _log(logging.WARNING, message, cause, about(item) | values, masked=item._attempt.policy.since_0_6)
 
 
@@ -56,7 +56,7 @@ def log_error(
     _log(logging.ERROR, message, cause, values | {"stack": stack}, masked)
 
 
-def about(item: "Item[Any]") -> dict[str, Any]:
+def about(item: Item[Any]) -> dict[str, Any]:
     values = {"queue": item.queue, "id": item.origin, "attempt": item.attempts}
     return values | {"kind": item.kind} if item.kind else values
 

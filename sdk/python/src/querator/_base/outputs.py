@@ -1,15 +1,11 @@
 """What a handler can return."""
 
-from __future__ import annotations
-
 from collections.abc import Iterable
 from dataclasses import KW_ONLY, dataclass
-from typing import TYPE_CHECKING, Any, Generic, TypeVar, cast
+from typing import Any, Generic, TypeVar, cast
 
 from .durations import Duration
-
-if TYPE_CHECKING:
-    from .._client.items import NewItem
+lazy from .._client.items import NewItem
 
 S_co = TypeVar("S_co", covariant=True)
 

@@ -63,7 +63,7 @@ def read_value(text: str) -> Any:
     """Parses a result or memo. One that is not JSON, such as a program's output, stays text."""
     try:
         return json.loads(text) if text else None
-    except (ValueError, RecursionError):
+    except ValueError, RecursionError:
         return text
 
 

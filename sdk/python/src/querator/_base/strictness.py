@@ -20,7 +20,7 @@ def refuse_or_warn(strict: bool, problem: Exception) -> None:
     warn_once("strict mode would refuse this", problem=str(problem))
 
 
-def give_back_or_warn(item: "Item[Any]", unknown: Sequence[str], delay: float) -> None:
+def give_back_or_warn(item: Item[Any], unknown: Sequence[str], delay: float) -> None:
     """Leaves a strict job with unknown arguments to a newer worker, which may know them."""
     cause, names = "the task does not know these arguments", ", ".join(unknown)[:_LOGGED_CHARACTERS_MAX]
     if item._strict:

@@ -1,7 +1,5 @@
 """Spans and metrics by OpenTelemetry's messaging conventions. All their names are in this file."""
 
-from __future__ import annotations
-
 import functools
 import inspect
 import sys

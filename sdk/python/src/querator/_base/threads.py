@@ -8,9 +8,6 @@ import threading
 from collections import deque
 from collections.abc import Callable
 from concurrent.futures import Future
-from typing import TypeVar
-
-T = TypeVar("T")
 
 
 def require_native_threads(subject: str, advice: str) -> None:
@@ -28,7 +25,7 @@ def post(loop: asyncio.AbstractEventLoop, function: Callable[..., object], *argu
         loop.call_soon_threadsafe(function, *arguments)
 
 
-async def in_thread(function: Callable[[], T]) -> T:
+async def in_thread[T](function: Callable[[], T]) -> T:
     """Like `asyncio.to_thread`, but also works after the main thread has ended."""
     result: Future[T] = Future()
 

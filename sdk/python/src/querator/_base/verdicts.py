@@ -34,7 +34,8 @@ class GiveBack(Exception):
     def __init__(self, delay: Duration = 0, *, hold: bool = False) -> None:
         """With `hold`, the item's partition delivers nothing to any worker for `delay`, or at most an hour.
 
-        Use it when a provider answers 429 with `Retry-After`. It needs nodes of version 0.8.0.
+        Use it when a provider answers 429 with `Retry-After`. It needs nodes of version 0.8.0. The hold ends
+        early if the partition moves to another node, or if its owner restarts.
         """
         super().__init__(delay)
         self.delay = seconds("delay", delay)
@@ -152,7 +153,7 @@ def _delay(error: BaseException) -> float:
     """A subclass may have replaced `__init__`, and so skipped its check."""
     try:
         return seconds("delay", error.delay) if isinstance(error, RetryLater | GiveBack) else 0
-    except (AttributeError, ValueError):
+    except AttributeError, ValueError:
         return 0
 
 

@@ -5,7 +5,7 @@ import os
 import threading
 import time
 from collections.abc import Callable, Coroutine
-from typing import Any, Concatenate, ParamSpec, TypeVar
+from typing import Any, Concatenate
 
 from .._base import Json
 from .._transport.connection import AsyncConnection, Call, MakeCall
@@ -13,9 +13,6 @@ from .._transport.settings import Configured
 from .async_methods import AsyncClientMethods
 from .items import Produced
 from .producing import Producer, Share
-
-P = ParamSpec("P")
-T = TypeVar("T")
 
 
 class AsyncClient(Configured, AsyncClientMethods):
@@ -35,7 +32,7 @@ class AsyncClient(Configured, AsyncClientMethods):
         if getattr(self._local, "owner", None) == (asyncio.get_running_loop(), os.getpid()):
             await self._local.producer.close()
 
-    async def __aenter__(self) -> "AsyncClient":
+    async def __aenter__(self) -> AsyncClient:
         return self
 
     async def __aexit__(self, *_: object) -> None:
@@ -49,7 +46,7 @@ class AsyncClient(Configured, AsyncClientMethods):
         self._open().add(share, answer)
         return await answer
 
-    async def _run_calls(
+    async def _run_calls[**P, T](
         self,
         calls: Callable[Concatenate[MakeCall, P], Coroutine[Any, Any, T]],
         *args: P.args,

@@ -2,7 +2,7 @@
 
 from collections.abc import Callable, Coroutine, Iterable, Mapping, Sequence
 from datetime import datetime
-from typing import Any, Concatenate, Literal, ParamSpec, TypeVar
+from typing import Any, Concatenate, Literal
 
 from .._base import Json
 from .._base.durations import Duration
@@ -52,9 +52,6 @@ from .redrives import (
 from .results import wait_for_result
 from .schedules import Schedule, ScheduleRun, ScheduleState, put, read_run, read_state, set_paused
 from .subscriptions import Subscription, read_subscriptions, write_subscription
-
-P = ParamSpec("P")
-T = TypeVar("T")
 
 
 class AsyncClientMethods:
@@ -499,7 +496,7 @@ class AsyncClientMethods:
         """Produces one caller's items, possibly in the same call as the items of other callers."""
         raise NotImplementedError
 
-    async def _run_calls(
+    async def _run_calls[**P, T](
         self,
         calls: Callable[Concatenate[MakeCall, P], Coroutine[Any, Any, T]],
         *args: P.args,

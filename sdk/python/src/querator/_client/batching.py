@@ -4,33 +4,25 @@ import asyncio
 from collections import deque
 from collections.abc import Awaitable, Callable, Hashable, Sequence
 from dataclasses import dataclass
-from typing import Any, Generic, Protocol, TypeVar
+from typing import Any, Protocol, cast
 
 from .._base.errors import QueratorError
-
-K = TypeVar("K", bound=Hashable)
-V = TypeVar("V")
-R = TypeVar("R")
-R_contra = TypeVar("R_contra", contravariant=True)
 
 ITEMS_MAX = 1000
 WAITING_MAX = 100_000
 _REFUSED_CONTENT = (400, 413, 455)
 
 
-class Answer(Protocol[R_contra]):
+class Answer[R](Protocol):
     """What a caller waits for: an asyncio future, or the like for a thread."""
 
     def cancelled(self) -> bool: ...
-    def set_result(self, result: R_contra, /) -> None: ...
+    def set_result(self, result: R, /) -> None: ...
     def set_exception(self, error: Exception, /) -> None: ...
 
 
-A = TypeVar("A", bound=Answer[Any])
-
-
 @dataclass(slots=True)
-class Entry(Generic[V, R, A]):
+class Entry[V, R, A: Answer[Any]]:
     """One caller's share of a call."""
 
     value: V
@@ -47,7 +39,7 @@ class Entry(Generic[V, R, A]):
                 self.answer.set_result(result)
 
 
-class Gatherer(Generic[K, V, R]):
+class Gatherer[K: Hashable, V, R]:
     """Keeps one call under way for each key, in the order of arrival. Owned by one event loop."""
 
     def __init__(self, send: Callable[[K, list[V]], Awaitable[Sequence[R]]], bytes_max: int) -> None:
@@ -86,12 +78,12 @@ class Gatherer(Generic[K, V, R]):
                 await self._deliver(key, batch[: len(batch) // 2])
                 await self._deliver(key, batch[len(batch) // 2 :])
                 return
-            results = [error] * len(batch)
+            results = cast(Sequence[R | Exception], [error] * len(batch))
         for entry, result in zip(batch, results, strict=True):
             entry.resolve(result)
 
 
-def take(waiting: deque[Entry[V, R, A]], bytes_max: int) -> list[Entry[V, R, A]]:
+def take[V, R, A: Answer[Any]](waiting: deque[Entry[V, R, A]], bytes_max: int) -> list[Entry[V, R, A]]:
     """Removes the entries that fit into one call."""
     batch: list[Entry[V, R, A]] = []
     items = size = 0

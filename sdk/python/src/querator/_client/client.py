@@ -4,7 +4,7 @@ import os
 import threading
 import time
 from collections.abc import Callable, Coroutine
-from typing import Any, Concatenate, ParamSpec, TypeVar
+from typing import Any, Concatenate
 
 from .._base import Json
 from .._transport.blocking_connection import BlockingConnection, finish
@@ -14,9 +14,6 @@ from .items import Produced
 from .methods import ClientMethods
 from .producing import Share
 from .thread_batching import ThreadProducer
-
-P = ParamSpec("P")
-T = TypeVar("T")
 
 _CLOSE_POLL_SECONDS = 0.005
 
@@ -54,7 +51,7 @@ class Client(Configured, ClientMethods):
                 time.sleep(_CLOSE_POLL_SECONDS)
             finish(session.connection.close())
 
-    def __enter__(self) -> "Client":
+    def __enter__(self) -> Client:
         return self
 
     def __exit__(self, *_: object) -> None:
@@ -69,7 +66,7 @@ class Client(Configured, ClientMethods):
         finally:
             session.callers.remove(thread)
 
-    def _run_calls(
+    def _run_calls[**P, T](
         self,
         calls: Callable[Concatenate[MakeCall, P], Coroutine[Any, Any, T]],
         *args: P.args,

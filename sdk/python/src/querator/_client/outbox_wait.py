@@ -1,15 +1,13 @@
 """Lets a call by alias see the outbox rows that were committed before it."""
 
 from collections.abc import Awaitable, Callable
-from typing import Any, TypeVar
+from typing import Any
 
 from .._base import Json
 from .._transport.connection import MakeCall
 
-T = TypeVar("T")
 
-
-async def after_outbox(call: MakeCall, calls: Callable[..., Awaitable[T]], *arguments: Any) -> T:
+async def after_outbox[T](call: MakeCall, calls: Callable[..., Awaitable[T]], *arguments: Any) -> T:
     """Runs `calls`, and adds `after_outbox` to its first call. A node before 0.6.0 refuses that."""
     is_first = True
 

@@ -5,12 +5,13 @@ import json
 import time
 from collections.abc import Sequence
 from dataclasses import dataclass
+from typing import Any
 
 from .._base import Json
 from .._base.errors import QueratorError
 from .._base.telemetry import Carrier, first_sampled
 from .._transport.connection import Call, Connection
-from .batching import ITEMS_MAX, A, Answer, Entry, Gatherer
+from .batching import ITEMS_MAX, Answer, Entry, Gatherer
 from .items import NewItem, Produced, write_item
 
 CALL_BYTES_MAX = 900_000  # nginx takes 1 MiB by default.
@@ -58,7 +59,7 @@ def traced(headers: Carrier, trace: Carrier) -> Carrier:
     return headers if "traceparent" in headers or size > _HEADERS_BYTES_MAX else both
 
 
-def entry_of(share: Share, answer: A) -> Entry[Share, list[Produced], A]:
+def entry_of[A: Answer[Any]](share: Share, answer: A) -> Entry[Share, list[Produced], A]:
     return Entry(share, answer, share.size, len(share.items), share.key is not None)
 
 

@@ -9,6 +9,7 @@ import time
 from collections import deque
 from collections.abc import Sequence
 from dataclasses import dataclass, field
+from typing import cast
 
 from .._base.errors import QueratorError
 from .._transport.blocking_connection import BlockingConnection, finish
@@ -140,7 +141,7 @@ class ThreadProducer:
                 line.batches[0] = _Batch(entries[half:])
                 line.batches.appendleft(_Batch(entries[:half]))
                 return
-            results = [error] * len(entries)
+            results = cast(Sequence[list[Produced] | QueratorError], [error] * len(entries))
         line.batches.popleft()
         for entry, result in zip(entries, results, strict=True):
             entry.answer.result = result

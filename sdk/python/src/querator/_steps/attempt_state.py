@@ -1,7 +1,5 @@
 """The state that the steps of one attempt share: its checkpoints, its running steps, and how it must end."""
 
-from __future__ import annotations
-
 import asyncio
 import math
 import os
@@ -10,7 +8,7 @@ import time
 from collections.abc import Callable, Iterator, Mapping
 from concurrent.futures import Future
 from contextlib import contextmanager
-from typing import TYPE_CHECKING, Any, TypeVar
+from typing import TYPE_CHECKING, Any
 
 from .._base import Json
 from .._base.verdicts import GiveBack, Unreadable
@@ -23,7 +21,6 @@ if TYPE_CHECKING:
     from .step_call import RunningStep
     from .unawaited_calls import AsyncCalls
 
-T = TypeVar("T")
 Send = Callable[[str, Json], "Future[Json]"]
 
 SIGNALS_MAX = 32
@@ -183,7 +180,7 @@ class Wait:
         return {"timeout": f"{math.ceil(left * 1000)}ms", **condition}
 
 
-async def shielded(future: Future[T]) -> T:
+async def shielded[T](future: Future[T]) -> T:
     """Awaits a future of another thread. Cancelling the caller does not cancel the future."""
     return future.result() if future.done() else await asyncio.shield(asyncio.wrap_future(future))
 

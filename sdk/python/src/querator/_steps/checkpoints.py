@@ -1,7 +1,5 @@
 """What one attempt knows about its job's checkpoints. The stored names are the same in all SDKs."""
 
-from __future__ import annotations
-
 import hashlib
 import itertools
 from asyncio import AbstractEventLoop

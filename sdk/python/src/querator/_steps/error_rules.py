@@ -1,7 +1,5 @@
 """How an attempt treats the errors of its steps, which depends on its strictness."""
 
-from __future__ import annotations
-
 from collections.abc import Callable
 from typing import TYPE_CHECKING, NamedTuple, Protocol
 

@@ -1,7 +1,5 @@
 """`Item.gather`: a split whose combined results are stored as a step."""
 
-from __future__ import annotations
-
 import threading
 from collections.abc import Callable, Iterable, Sequence
 from typing import TYPE_CHECKING, Any

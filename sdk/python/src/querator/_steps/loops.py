@@ -5,11 +5,12 @@ import inspect
 import operator
 import threading
 from collections.abc import Callable, Sequence
+from types import UnionType
 from typing import Any, get_args, get_origin
 
 from .._base import Json
 from .._base.outputs import Again, Done, Split
-from .._values.declared_types import UNIONS, options_of
+from .._values.declared_types import options_of
 from .._values.job_handles import mentions_handle
 from .._values.stored_values import annotation_of, require_json_type
 from .checkpoints import FRESH, LOOP_PREFIX, Round, require_name
@@ -110,7 +111,7 @@ def _types_of(call: StepCall, name: str, body: Callable[[Any], object]) -> tuple
     try:
         state = annotation_of(body, next(iter(inspect.signature(body).parameters), ""))
         returned = annotation_of(body, "return")
-        options = get_args(returned) if get_origin(returned) in UNIONS else (returned,)
+        options = get_args(returned) if get_origin(returned) is UnionType else (returned,)
         results = [each for each in options if (get_origin(each) or each) is not Again]
         return _decodable(state), _decodable(functools.reduce(operator.or_, results) if results else Any)
     except (NameError, TypeError) as error:

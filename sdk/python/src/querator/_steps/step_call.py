@@ -1,7 +1,5 @@
 """One call of a checkpoint method: its place in the workflow, and its reads and writes."""
 
-from __future__ import annotations
-
 import asyncio
 import copy
 import inspect
@@ -11,7 +9,7 @@ from collections.abc import Callable, Iterator
 from concurrent.futures import Future
 from contextlib import contextmanager, nullcontext
 from contextvars import ContextVar
-from typing import TYPE_CHECKING, Any, NoReturn, TypeVar
+from typing import TYPE_CHECKING, Any, NoReturn
 
 from .._base import Json
 from .._base.current_job import running_item
@@ -32,8 +30,6 @@ from .unread_rejections import require_all_read
 
 if TYPE_CHECKING:
     from .item import Item
-
-T = TypeVar("T")
 
 
 class RunningStep:
@@ -111,8 +107,7 @@ def _is_unwinding(error: BaseException) -> bool:
 def _cancel_again(cancel: asyncio.CancelledError) -> None:
     task = asyncio.current_task()
     assert task, "only a task can be cancelled"
-    if uncancel := getattr(task, "uncancel", None):  # From Python 3.11, a task counts its cancellations.
-        uncancel()
+    task.uncancel()  # A task counts its cancellations.
     task.cancel(*cancel.args)
 
 
@@ -311,7 +306,7 @@ class StepCall:
             answer = await self.answer(self.attempt.send("queues.info", {}))
         return self.attempt.policy.declared if answer.get("forbidden") else answer.get("info")
 
-    async def answer(self, future: Future[T]) -> T:
+    async def answer[T](self, future: Future[T]) -> T:
         self._has_waited = not future.done()
         return future.result() if self.blocking else await shielded(future)
 

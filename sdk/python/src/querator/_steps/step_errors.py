@@ -3,8 +3,6 @@
 The record `querator:attempts:STEP` counts the errors of a step with `attempts`, and describes the last error.
 """
 
-from __future__ import annotations
-
 import sys
 from collections.abc import Callable
 from typing import TYPE_CHECKING, NamedTuple, NoReturn

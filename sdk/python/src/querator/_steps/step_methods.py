@@ -1,10 +1,8 @@
 """The methods of `Item` for checkpoints. Each has a blocking and an async form."""
 
-from __future__ import annotations
-
 from collections.abc import Awaitable, Callable, Iterable, Sequence
 from datetime import datetime
-from typing import TYPE_CHECKING, Any, TypeVar, cast, overload
+from typing import Any, cast, overload
 
 from .._base.durations import Duration
 from .._base.outputs import Again
@@ -12,23 +10,19 @@ from .._transport.blocking_connection import finish
 from . import joins, loops, run_or_replay, waits
 from .checkpoints import key_of_step, require_name
 from .step_call import StepCall
+lazy from .._client.items import NewItem
+lazy from .item import Item
 
-if TYPE_CHECKING:
-    from .._client.items import NewItem
-    from .item import Item
-
-R = TypeVar("R")
-S = TypeVar("S")
-D = TypeVar("D")
-J = TypeVar("J", bound=str | int | float | list[Any] | dict[str, Any] | None)
 """A type that JSON returns unchanged."""
+
+type _PlainJson = str | int | float | list[Any] | dict[str, Any] | None
 
 
 class StepMethods:
     """The base class of `Item`."""
 
     @overload
-    def once(
+    def once[R](
         self,
         name: str,
         function: Callable[[], R],
@@ -38,7 +32,7 @@ class StepMethods:
         retired: Sequence[str] = (),
     ) -> R: ...
     @overload
-    def once(
+    def once[J: _PlainJson](
         self,
         name: str,
         function: Callable[[], J],
@@ -96,9 +90,11 @@ class StepMethods:
     @overload
     def saved(self, name: str, default: None = None, *, retired: Sequence[str] = ()) -> Any: ...
     @overload
-    def saved(self, name: str, default: J, *, retired: Sequence[str] = ()) -> J: ...
+    def saved[J: _PlainJson](self, name: str, default: J, *, retired: Sequence[str] = ()) -> J: ...
     @overload
-    def saved(self, name: str, default: D, *, returns: type[R], retired: Sequence[str] = ()) -> R | D: ...
+    def saved[D, R](
+        self, name: str, default: D, *, returns: type[R], retired: Sequence[str] = ()
+    ) -> R | D: ...
     def saved(
         self, name: str, default: object = None, *, returns: Any = None, retired: Sequence[str] = ()
     ) -> Any:
@@ -123,9 +119,11 @@ class StepMethods:
     @overload
     def wait_for(self, name: str, timeout: Duration | None = None, default: object = ...) -> Any: ...
     @overload
-    def wait_for(self, name: str, timeout: Duration | None = None, *, returns: type[R]) -> R: ...
+    def wait_for[R](self, name: str, timeout: Duration | None = None, *, returns: type[R]) -> R: ...
     @overload
-    def wait_for(self, name: str, timeout: Duration | None, default: D, *, returns: type[R]) -> R | D: ...
+    def wait_for[D, R](
+        self, name: str, timeout: Duration | None, default: D, *, returns: type[R]
+    ) -> R | D: ...
     def wait_for(
         self, name: str, timeout: Duration | None = None, default: object = ..., *, returns: Any = None
     ) -> Any:
@@ -141,7 +139,7 @@ class StepMethods:
         return finish(waits.wait_for_any(self._call(blocking=True), names, timeout))
 
     @overload
-    def gather(
+    def gather[J: _PlainJson](
         self,
         name: str,
         parts: Iterable[NewItem],
@@ -182,7 +180,7 @@ class StepMethods:
             joins.gather(self._call(blocking=True), name, parts, combine, timeout, require_success, retired)
         )
 
-    def loop(
+    def loop[S, R](
         self, name: str, function: Callable[[S], Again[S] | R], initial: S, *, retired: Sequence[str] = ()
     ) -> R:
         """Calls `function(state)` for as long as it returns `Again(state)`, and returns its last value.
@@ -207,7 +205,7 @@ class StepMethods:
         return key_of_step(call.item.origin, call.attempt.undone_runs, label, name)
 
     @overload
-    async def once_async(
+    async def once_async[R](
         self,
         name: str,
         function: Callable[[], Awaitable[R] | R],
@@ -217,7 +215,7 @@ class StepMethods:
         retired: Sequence[str] = (),
     ) -> R: ...
     @overload
-    async def once_async(
+    async def once_async[J: _PlainJson](
         self,
         name: str,
         function: Callable[[], Awaitable[J]],
@@ -255,9 +253,11 @@ class StepMethods:
     @overload
     async def saved_async(self, name: str, default: None = None, *, retired: Sequence[str] = ()) -> Any: ...
     @overload
-    async def saved_async(self, name: str, default: J, *, retired: Sequence[str] = ()) -> J: ...
+    async def saved_async[J: _PlainJson](
+        self, name: str, default: J, *, retired: Sequence[str] = ()
+    ) -> J: ...
     @overload
-    async def saved_async(
+    async def saved_async[D, R](
         self, name: str, default: D, *, returns: type[R], retired: Sequence[str] = ()
     ) -> R | D: ...
     async def saved_async(
@@ -281,9 +281,11 @@ class StepMethods:
         self, name: str, timeout: Duration | None = None, default: object = ...
     ) -> Any: ...
     @overload
-    async def wait_for_async(self, name: str, timeout: Duration | None = None, *, returns: type[R]) -> R: ...
+    async def wait_for_async[R](
+        self, name: str, timeout: Duration | None = None, *, returns: type[R]
+    ) -> R: ...
     @overload
-    async def wait_for_async(
+    async def wait_for_async[D, R](
         self, name: str, timeout: Duration | None, default: D, *, returns: type[R]
     ) -> R | D: ...
     async def wait_for_async(
@@ -299,7 +301,7 @@ class StepMethods:
         return await waits.wait_for_any(self._call(blocking=False), names, timeout)
 
     @overload
-    async def gather_async(
+    async def gather_async[J: _PlainJson](
         self,
         name: str,
         parts: Iterable[NewItem],
@@ -335,7 +337,7 @@ class StepMethods:
             self._call(blocking=False), name, parts, combine, timeout, require_success, retired
         )
 
-    async def loop_async(
+    async def loop_async[S, R](
         self,
         name: str,
         function: Callable[[S], Awaitable[Again[S] | R]],

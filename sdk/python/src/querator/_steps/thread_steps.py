@@ -5,8 +5,6 @@ a future leaves no such trace, and a replay skips the stray step if it was insid
 therefore names the steps that may contain it, and the job cannot complete without it.
 """
 
-from __future__ import annotations
-
 import traceback
 from itertools import islice
 from typing import TYPE_CHECKING

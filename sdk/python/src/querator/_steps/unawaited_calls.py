@@ -1,7 +1,5 @@
 """Notices the async steps and waits that a handler cancels, or forgets to await."""
 
-from __future__ import annotations
-
 import asyncio
 import functools
 import weakref

@@ -1,7 +1,5 @@
 """Notices a step's `Reject` that ends in a future or in a thread, without the handler having seen it."""
 
-from __future__ import annotations
-
 import inspect
 import threading
 import traceback
@@ -75,10 +73,7 @@ def _watch_future() -> _FutureState | None:
     """`ThreadPoolExecutor` has no public way to get the future of the function that is running."""
     for frame, _ in traceback.walk_stack(inspect.currentframe()):
         if frame.f_globals.get("__name__") == "concurrent.futures.thread":
-            variables = frame.f_locals
-            future: Any = getattr(variables.get("self"), "future", None)
-            if type(variables) is dict:  # Before Python 3.13, this copy would keep the future alive.
-                variables.clear()
+            future: Any = getattr(frame.f_locals.get("self"), "future", None)
             if isinstance(future, Future) and future.__class__ is Future:
                 vars(future)["watch"] = _FutureState(weakref.ref(future))
                 future.__class__ = _WatchedFuture

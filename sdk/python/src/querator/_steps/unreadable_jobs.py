@@ -3,11 +3,9 @@
 It gives the job back, and records the reason and the first time in the checkpoint `querator:unreadable`.
 """
 
-from __future__ import annotations
-
 from collections.abc import Callable, Iterable, Sequence
-from datetime import datetime, timezone
-from typing import TYPE_CHECKING, Any, TypeVar
+from datetime import UTC, datetime
+from typing import TYPE_CHECKING, Any
 
 from .._base.durations import parse, parse_time
 from .._base.log import warn_of
@@ -21,7 +19,6 @@ from .step_call import StepCall
 if TYPE_CHECKING:
     from .item import Item
 
-T = TypeVar("T")
 
 _REASON_BYTES_MAX = 2000
 _EXPIRE_TIMEOUT_DEFAULT = "168h"
@@ -45,7 +42,7 @@ def leave_unknown_arguments(item: Item[Any], unknown: Sequence[str]) -> None:
     give_back_or_warn(item, unknown, item._attempt.policy.unknown_delay)
 
 
-def read_payload(item: Item[Any], read: Callable[..., T], *arguments: object) -> T:
+def read_payload[T](item: Item[Any], read: Callable[..., T], *arguments: object) -> T:
     """Like `decoded`, but a job that has stored steps is given back."""
     try:
         return decoded(read, *arguments)
@@ -56,7 +53,7 @@ def read_payload(item: Item[Any], read: Callable[..., T], *arguments: object) ->
         raise
 
 
-def decoded(read: Callable[..., T], *arguments: object) -> T:
+def decoded[T](read: Callable[..., T], *arguments: object) -> T:
     """Returns `read(*arguments)`, and rejects an item whose payload does not fit its type."""
     try:
         return read(*arguments)
@@ -98,11 +95,7 @@ async def _record(call: StepCall, ending: Unreadable) -> Reject | None:
     earlier, now = call.stored_value(UNREADABLE) or {}, call.attempt.clock()
     since = earlier.get("since") if earlier.get("progress") == progress else None
     if not since:
-        since = (
-            datetime.fromtimestamp(now, timezone.utc)
-            .isoformat(timespec="milliseconds")
-            .replace("+00:00", "Z")
-        )
+        since = datetime.fromtimestamp(now, UTC).isoformat(timespec="milliseconds").replace("+00:00", "Z")
     elif (queue := await call.queue_settings()) is not None:
         timeout = parse(queue.get("expire_timeout", _EXPIRE_TIMEOUT_DEFAULT))
         if now - parse_time(since).timestamp() >= timeout:

@@ -2,7 +2,7 @@
 
 import math
 from collections.abc import Sequence
-from datetime import datetime, timedelta, timezone
+from datetime import UTC, datetime, timedelta
 from typing import Any, NoReturn
 
 from .._base import Json
@@ -171,7 +171,7 @@ def _end_of(wait: Duration | datetime, now: float) -> str:
         seconds = wait.total_seconds() if isinstance(wait, timedelta) else wait
         if not isinstance(seconds, int | float) or not 0 <= seconds < math.inf:
             raise ValueError(f"the time to wait must be seconds or a timedelta from 0, not {wait!r}")
-        wait = datetime.fromtimestamp(now + seconds, timezone.utc)
+        wait = datetime.fromtimestamp(now + seconds, UTC)
     if wait.utcoffset() is None:
         raise ValueError("the end of a pause needs a time zone, as in datetime.now(timezone.utc)")
-    return wait.astimezone(timezone.utc).isoformat(timespec="milliseconds").replace("+00:00", "Z")
+    return wait.astimezone(UTC).isoformat(timespec="milliseconds").replace("+00:00", "Z")

@@ -1,11 +1,9 @@
 """What a failure handler knows about the job that has failed."""
 
-from __future__ import annotations
-
 import inspect
 from collections.abc import Callable, Sequence
 from functools import cached_property
-from typing import TYPE_CHECKING, Any, Literal, TypeVar, overload
+from typing import Any, Literal, overload
 
 from .._base import Json
 from .._base.errors import QueratorError
@@ -23,12 +21,7 @@ from .._values.type_errors import misfit_of
 from .._worker.handlers import Handler
 from .failed_parts import cancel_parts
 from .payload_check import TaskTypes
-
-if TYPE_CHECKING:
-    from .tasks import Tasks
-
-R = TypeVar("R")
-D = TypeVar("D")
+lazy from .tasks import Tasks
 
 FailureReason = Literal["attempts", "expired", "rejected", "cancelled"]
 
@@ -94,9 +87,11 @@ class Failed:
     @overload
     def saved(self, name: str, default: object = None) -> Any: ...
     @overload
-    def saved(self, name: str, default: D, *, returns: type[R], retired: Sequence[str] = ()) -> R | D: ...
+    def saved[D, R](
+        self, name: str, default: D, *, returns: type[R], retired: Sequence[str] = ()
+    ) -> R | D: ...
     @overload
-    def saved(self, name: str, *, returns: type[R], retired: Sequence[str] = ()) -> R | None: ...
+    def saved[R](self, name: str, *, returns: type[R], retired: Sequence[str] = ()) -> R | None: ...
     def saved(
         self, name: str, default: object = None, *, returns: Any = None, retired: Sequence[str] = ()
     ) -> Any:
@@ -118,9 +113,9 @@ class Failed:
     @overload
     def signal(self, name: str, default: object = None) -> Any: ...
     @overload
-    def signal(self, name: str, default: D, *, returns: type[R]) -> R | D: ...
+    def signal[D, R](self, name: str, default: D, *, returns: type[R]) -> R | D: ...
     @overload
-    def signal(self, name: str, *, returns: type[R]) -> R | None: ...
+    def signal[R](self, name: str, *, returns: type[R]) -> R | None: ...
     def signal(self, name: str, default: object = None, *, returns: Any = None) -> Any:
         """The value of a signal that was sent to the failed job, or `default` if none came in time.
 

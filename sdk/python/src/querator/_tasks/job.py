@@ -1,7 +1,5 @@
 """The handle of a task's job."""
 
-from __future__ import annotations
-
 from collections.abc import Callable
 from datetime import datetime
 from typing import TYPE_CHECKING, Any, Generic, TypeVar, cast
@@ -21,9 +19,7 @@ from .._transport.connection import MakeCall
 from .._values.job_handles import HANDLE_KINDS, HandleKind
 from .._values.loss_check import UNDECLARED, loss_in
 from .._values.stored_values import write_value
-
-if TYPE_CHECKING:
-    from .tasks import Tasks
+lazy from .tasks import Tasks
 
 R_co = TypeVar("R_co", covariant=True)
 _FROM_CELERY = {"get": "result()", "state": "status()", "ready": "status()", "revoke": "cancel()"}

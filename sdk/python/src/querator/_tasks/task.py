@@ -1,7 +1,5 @@
 """A task: a function together with the queue and the kind of its jobs."""
 
-from __future__ import annotations
-
 import copy
 import functools
 import importlib
@@ -25,13 +23,9 @@ from .._values.attributes import Attributes
 from .failed_job import Failed, item_handler
 from .job import Job, tasks_by_queue
 from .payload_check import TaskTypes
-
-if TYPE_CHECKING:
-    from .tasks import Tasks
+lazy from .tasks import Tasks
 
 P = ParamSpec("P")
-R = TypeVar("R")
-F = TypeVar("F", bound=Callable[[Failed], object])
 R_co = TypeVar("R_co", covariant=True)
 _Output = Done | Split | Coroutine[Any, Any, Done | Split]
 _FROM_CELERY = {
@@ -96,9 +90,9 @@ class Task(Generic[P, R_co]):
     @overload
     def enqueue(self: Task[P, _Output], /, *args: P.args, **kwargs: P.kwargs) -> Job[Any]: ...
     @overload
-    def enqueue(self: Task[P, Coroutine[Any, Any, R]], /, *args: P.args, **kwargs: P.kwargs) -> Job[R]: ...
+    def enqueue[R](self: Task[P, Coroutine[Any, Any, R]], /, *args: P.args, **kwargs: P.kwargs) -> Job[R]: ...
     @overload
-    def enqueue(self: Task[P, R], /, *args: P.args, **kwargs: P.kwargs) -> Job[R]: ...
+    def enqueue[R](self: Task[P, R], /, *args: P.args, **kwargs: P.kwargs) -> Job[R]: ...
     def enqueue(self, /, *args: Any, **kwargs: Any) -> Job[Any]:
         """Adds a job with these arguments, and returns when it is stored (Celery: `delay`).
 
@@ -110,11 +104,11 @@ class Task(Generic[P, R_co]):
     @overload
     async def enqueue_async(self: Task[P, _Output], /, *args: P.args, **kwargs: P.kwargs) -> Job[Any]: ...
     @overload
-    async def enqueue_async(
+    async def enqueue_async[R](
         self: Task[P, Coroutine[Any, Any, R]], /, *args: P.args, **kwargs: P.kwargs
     ) -> Job[R]: ...
     @overload
-    async def enqueue_async(self: Task[P, R], /, *args: P.args, **kwargs: P.kwargs) -> Job[R]: ...
+    async def enqueue_async[R](self: Task[P, R], /, *args: P.args, **kwargs: P.kwargs) -> Job[R]: ...
     async def enqueue_async(self, /, *args: Any, **kwargs: Any) -> Job[Any]:
         """`enqueue` for asyncio."""
         item, key = self._item(args, kwargs), self._options.get("idempotency_key")
@@ -123,9 +117,11 @@ class Task(Generic[P, R_co]):
     @overload
     def item(self: Task[P, _Output], /, *args: P.args, **kwargs: P.kwargs) -> TaskItem[Any]: ...
     @overload
-    def item(self: Task[P, Coroutine[Any, Any, R]], /, *args: P.args, **kwargs: P.kwargs) -> TaskItem[R]: ...
+    def item[R](
+        self: Task[P, Coroutine[Any, Any, R]], /, *args: P.args, **kwargs: P.kwargs
+    ) -> TaskItem[R]: ...
     @overload
-    def item(self: Task[P, R], /, *args: P.args, **kwargs: P.kwargs) -> TaskItem[R]: ...
+    def item[R](self: Task[P, R], /, *args: P.args, **kwargs: P.kwargs) -> TaskItem[R]: ...
     def item(self, /, *args: Any, **kwargs: Any) -> TaskItem[Any]:
         """Returns an item for `Tasks.enqueue_all`, `Item.gather`, `Done(then=...)` or a `Schedule`."""
         return self._shared_item(args, kwargs)
@@ -137,9 +133,9 @@ class Task(Generic[P, R_co]):
     @overload
     def job(self: Task[P, _Output], job_id: str = "", *, alias: str = "") -> Job[Any]: ...
     @overload
-    def job(self: Task[P, Coroutine[Any, Any, R]], job_id: str = "", *, alias: str = "") -> Job[R]: ...
+    def job[R](self: Task[P, Coroutine[Any, Any, R]], job_id: str = "", *, alias: str = "") -> Job[R]: ...
     @overload
-    def job(self: Task[P, R], job_id: str = "", *, alias: str = "") -> Job[R]: ...
+    def job[R](self: Task[P, R], job_id: str = "", *, alias: str = "") -> Job[R]: ...
     def job(self, job_id: str = "", *, alias: str = "") -> Job[Any]:
         """The handle of a job of this task, by its id or alias. This method makes no call.
 
@@ -179,10 +175,12 @@ class Task(Generic[P, R_co]):
         return task
 
     @overload
-    def on_failure(self, function: F, /) -> F: ...
+    def on_failure[F: Callable[[Failed], object]](self, function: F, /) -> F: ...
     @overload
-    def on_failure(self, *, final: bool = False) -> Callable[[F], F]: ...
-    def on_failure(self, function: F | None = None, *, final: bool = False) -> object:
+    def on_failure[F: Callable[[Failed], object]](self, *, final: bool = False) -> Callable[[F], F]: ...
+    def on_failure[F: Callable[[Failed], object]](
+        self, function: F | None = None, *, final: bool = False
+    ) -> object:
         """A decorator for a plain or async function that gets a `Failed` when a job dies or is cancelled.
 
         The queue needs `keep`. It adds one job of the kind `NAME.on_failure` for each failure, with the

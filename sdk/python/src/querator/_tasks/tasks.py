@@ -3,7 +3,7 @@
 import dataclasses
 import inspect
 from collections.abc import Callable, Iterable, Mapping, Sequence
-from typing import Any, Literal, ParamSpec, TypeVar, overload
+from typing import Any, Literal, overload
 
 from .._base.durations import Duration, parse, positive_seconds, seconds
 from .._base.errors import QueratorError
@@ -23,9 +23,6 @@ from .._worker.worker import Worker
 from .declaration import SCHEDULE_NOTE, Declaration
 from .job import Job, tasks_by_queue
 from .task import Task, TaskItem
-
-P = ParamSpec("P")
-R = TypeVar("R")
 
 
 class Tasks:
@@ -126,9 +123,9 @@ class Tasks:
         return self._async_client
 
     @overload
-    def task(self, function: Callable[P, R], /) -> Task[P, R]: ...
+    def task[**P, R](self, function: Callable[P, R], /) -> Task[P, R]: ...
     @overload
-    def task(
+    def task[**P, R](
         self,
         *,
         name: str | None = None,
@@ -205,7 +202,7 @@ class Tasks:
 
         options = {"retired": retired, "failure_body": failure_body, "named_zones": named_zones}
 
-        def register(function: Callable[P, R]) -> Task[P, R]:
+        def register[**P, R](function: Callable[P, R]) -> Task[P, R]:
             task = Task(self, self._free_name(name, function), function, retries, **options)
             if is_periodic:
                 try:
@@ -234,7 +231,7 @@ class Tasks:
 
         return register if function is None else register(function)
 
-    def enqueue_all(
+    def enqueue_all[R](
         self, items: Iterable[TaskItem[R]], *, idempotency_key: str | None = None
     ) -> list[Job[R]]:
         """Adds up to 1,000 jobs in one request: `tasks.enqueue_all(invoice.item(n) for n in orders)`."""
@@ -244,9 +241,9 @@ class Tasks:
         except QueratorError as error:
             client._run_calls(self._declaration.create_if_missing, error)
             produced = client.produce_all(self.queue, items, idempotency_key=idempotency_key)
-        return list(map(self._job_of, items, produced))
+        return list(map(self._job_of, items, produced, strict=False))
 
-    async def enqueue_all_async(
+    async def enqueue_all_async[R](
         self, items: Iterable[TaskItem[R]], *, idempotency_key: str | None = None
     ) -> list[Job[R]]:
         """`enqueue_all` for asyncio."""
@@ -256,7 +253,7 @@ class Tasks:
         except QueratorError as error:
             await client._run_calls(self._declaration.create_if_missing, error)
             produced = await client.produce_all(self.queue, items, idempotency_key=idempotency_key)
-        return list(map(self._job_of, items, produced))
+        return list(map(self._job_of, items, produced, strict=False))
 
     def job(self, job_id: str = "", *, alias: str = "") -> Job[Any]:
         """The handle of any job in the queue. Its result is plain JSON, unlike with `Task.job`."""
@@ -265,7 +262,7 @@ class Tasks:
 
     def worker(
         self,
-        *others: "Tasks",
+        *others: Tasks,
         concurrency: int = 10,
         grace: Duration = 25,
         max_runtime: Duration | None = None,
@@ -360,13 +357,13 @@ class Tasks:
             return Retries(attempts, first, max(first, parse(queue.get("retry_delay_max", "1h"))))
         return Retries(attempts, first, seconds("retry_delay_max", delay_max))
 
-    def _own(self, items: Iterable[TaskItem[R]]) -> list[TaskItem[R]]:
+    def _own[R](self, items: Iterable[TaskItem[R]]) -> list[TaskItem[R]]:
         items = list(items)
         if not all(isinstance(each, TaskItem) and each.queue == self.queue for each in items):
             raise TypeError(f"expected items of the tasks in {self.queue!r}, such as invoice.item(17)")
         return items
 
-    def _job_of(self, item: TaskItem[R], produced: Produced) -> Job[R]:
+    def _job_of[R](self, item: TaskItem[R], produced: Produced) -> Job[R]:
         return Job(
             self, item._returns, produced.id, "" if produced.id else item.alias, produced.duplicate, item.kind
         )

@@ -2,17 +2,15 @@
 
 import asyncio
 from collections.abc import Callable, Iterable, Sequence
-from typing import Any, TypeVar
+from typing import Any
 
 from .._steps.item import Item
 from .._worker.batch_calls import BatchCall, BatchCalls
 from .._worker.batch_handlers import BatchHandlers
 from .._worker.handlers import Result
 
-T = TypeVar("T")
 
-
-def in_batches(members: Iterable[T], key: Callable[[T], tuple[object, int]]) -> list[list[T]]:
+def in_batches[T](members: Iterable[T], key: Callable[[T], tuple[object, int]]) -> list[list[T]]:
     """`key` returns what the members of a batch have in common, and the size of that batch."""
     batches: list[list[T]] = []
     filling: dict[object, list[T]] = {}

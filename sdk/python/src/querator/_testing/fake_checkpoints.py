@@ -2,7 +2,7 @@
 
 from collections import Counter
 from concurrent.futures import Future
-from datetime import datetime, timezone
+from datetime import UTC, datetime
 
 from .._base import Json
 from .._base.errors import QueratorError
@@ -45,7 +45,7 @@ class FakeCheckpoints:
             "signal": key[1],
             "loop": loop,
             "round": number,
-            "at": datetime.fromtimestamp(now, timezone.utc).isoformat(),
+            "at": datetime.fromtimestamp(now, UTC).isoformat(),
             **flags,
         }
         return {**self.stored[key], "created": True}
@@ -73,7 +73,7 @@ class FakeCheckpoints:
         self._counts[signal] += is_new
         self._bytes[signal] += growth
 
-    def send(self, call: str, fields: Json, now: float = 0) -> "Future[Json]":
+    def send(self, call: str, fields: Json, now: float = 0) -> Future[Json]:
         """Executes a call of a step."""
         if call == "queues.info":
             return answered({})
@@ -85,7 +85,7 @@ class FakeCheckpoints:
             raise QueratorError(str(error), 400, details=error.details) from None
 
 
-def answered(answer: Json) -> "Future[Json]":
+def answered(answer: Json) -> Future[Json]:
     future: Future[Json] = Future()
     future.set_result(answer)
     return future

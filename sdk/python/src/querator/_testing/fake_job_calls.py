@@ -3,7 +3,7 @@
 import uuid
 from collections import Counter
 from collections.abc import Callable
-from datetime import datetime, timezone
+from datetime import UTC, datetime
 
 from .._base import Json
 from .._client.node_checks import RefusedError, require
@@ -137,7 +137,7 @@ class FakeJobCalls:
         moved = [job for job in chosen if not obstacles[job]]
         for job in moved:
             self._jobs.redrive(job, fields.get("resume"))
-        now = datetime.fromtimestamp(self._jobs.now, timezone.utc).isoformat()
+        now = datetime.fromtimestamp(self._jobs.now, UTC).isoformat()
         progress = {"id": uuid.uuid4().hex, "moved": len(moved), "started_at": now, "ended_at": now}
         if kept := Counter(filter(None, obstacles.values())):
             note = "; ".join(_KEPT_NOTES[each] for each in kept)

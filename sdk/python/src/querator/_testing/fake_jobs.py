@@ -44,17 +44,17 @@ class FakeJob:
     checkpoints: FakeCheckpoints = field(default_factory=FakeCheckpoints)
     signals: list[str] = field(default_factory=list)
     """The names that it waits for."""
-    parts: list["FakeJob"] = field(default_factory=list)
+    parts: list[FakeJob] = field(default_factory=list)
     """The parts of its last split."""
-    all_parts: list["FakeJob"] = field(default_factory=list)
+    all_parts: list[FakeJob] = field(default_factory=list)
     reports: dict[int, Json] = field(default_factory=dict)
     """The QueuePart of each part that ended in time."""
-    parent: "FakeJob | None" = None
+    parent: FakeJob | None = None
     """The job that is waiting for this part."""
     require_success: bool = False
     last_wait: str = ""
     """`parts`, or `other` for a signal, a time or a split without parts. Empty if it has never waited."""
-    handler_job: "FakeJob | None" = None
+    handler_job: FakeJob | None = None
     """The job that was added for its failure, until it is redriven."""
     undone: bool = False
     """That failure handler is final."""

@@ -83,7 +83,7 @@ class History:
         journal = item._attempt.journal
         self.errors = journal.rule.take_errors() if journal else {}
 
-    def replays(self, verdict: Verdict) -> Iterator["Replay"]:
+    def replays(self, verdict: Verdict) -> Iterator[Replay]:
         """`verdict` is that of the job's latest attempt."""
         has_ended = verdict.action != "split"
         # A wait stops other threads at any point, so their steps are only known at the end.
@@ -116,7 +116,7 @@ class Replay:
         listing = {"items": [*signals, *self._history.outcomes.values(), *states]}
         to_queue = item._attempt.send
 
-        def send(call: str, fields: Json) -> "Future[Json]":
+        def send(call: str, fields: Json) -> Future[Json]:
             if fields.get("of_failed_job"):
                 return to_queue(call, fields)
             return answered(listing if call == "queue.checkpoints" else fields)

@@ -119,7 +119,7 @@ class Simulation:
             self._exit.callback(setattr, tasks, "_client", tasks._client)
             tasks.client = self.client
 
-    def __enter__(self) -> "Simulation":
+    def __enter__(self) -> Simulation:
         self._is_entered = True
         self._connect_tasks()
         return self
@@ -244,7 +244,7 @@ class Simulation:
         item._wake.set()  # This makes `item.sleep` return at once.
         return item
 
-    def _step_call(self, job: FakeJob, item: Item[Any], call: str, fields: Json) -> "Future[Json]":
+    def _step_call(self, job: FakeJob, item: Item[Any], call: str, fields: Json) -> Future[Json]:
         with self._jobs.lock:
             if fields.get("of_failed_job"):  # A comparison also reads these after the job has ended.
                 return self._failed_steps(job)
@@ -273,7 +273,7 @@ class Simulation:
                 raise Cancelled("lease-lost")
             return answer
 
-    def _failed_steps(self, handler_job: FakeJob) -> "Future[Json]":
+    def _failed_steps(self, handler_job: FakeJob) -> Future[Json]:
         for job in self._jobs.all:
             if job.handler_job is handler_job:
                 return answered({"items": list(job.checkpoints.stored.values())})

@@ -3,7 +3,7 @@
 import inspect
 import time
 from collections.abc import Coroutine
-from typing import Any, TypeVar, cast
+from typing import Any, cast
 
 import httpx
 
@@ -13,10 +13,8 @@ from .http_messages import Request, Response
 from .httpx_adapters import BridgedHttpxTransport, HttpxTransport
 from .settings import Settings
 
-T = TypeVar("T")
 
-
-def finish(work: Coroutine[Any, Any, T]) -> T:
+def finish[T](work: Coroutine[Any, Any, T]) -> T:
     """Runs a coroutine that blocks instead of suspending. This lets both clients share their retry logic."""
     try:
         work.send(None)

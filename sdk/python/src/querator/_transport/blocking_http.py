@@ -43,7 +43,7 @@ class BlockingTransport:
 
     __del__ = close
 
-    def _connect(self, origin: Origin, timeout: float) -> "_Link":
+    def _connect(self, origin: Origin, timeout: float) -> _Link:
         try:
             if not origin.secure:
                 return _Link(connect(origin, timeout))
@@ -54,14 +54,14 @@ class BlockingTransport:
             raise httpx.ConnectError(str(error) or type(error).__name__) from error
 
 
-def _pop(idle: "deque[_Link]") -> "_Link | None":
+def _pop(idle: deque[_Link]) -> _Link | None:
     try:
         return idle.pop()
     except IndexError:
         return None
 
 
-def _usable(idle: "deque[_Link]") -> "_Link | None":
+def _usable(idle: deque[_Link]) -> _Link | None:
     while (link := _pop(idle)) and not link.is_usable():
         link.close()
     return link

@@ -31,7 +31,7 @@ class Transport:
         idle = self._idle[request.origin]
         try:
             await asyncio.wait_for(self._room.acquire(), request.timeout if self._room.locked() else None)
-        except asyncio.TimeoutError as error:
+        except TimeoutError as error:
             raise httpx.PoolTimeout(f"{_CALLS_MAX} other calls are under way") from error
         try:
             while idle and not idle[-1].is_usable():
@@ -51,14 +51,14 @@ class Transport:
                 idle.pop().close()
         await asyncio.sleep(0)  # Sockets are closed in the loop's next iteration.
 
-    async def _connect(self, origin: Origin, timeout: float) -> "_Link":
+    async def _connect(self, origin: Origin, timeout: float) -> _Link:
         timeout = min(timeout, CONNECT_SECONDS_MAX)
         try:
             return await asyncio.wait_for(self._open(origin), timeout)
-        except (OSError, UnicodeError, asyncio.TimeoutError) as error:
+        except (TimeoutError, OSError, UnicodeError) as error:
             raise httpx.ConnectError(str(error) or type(error).__name__) from error
 
-    async def _open(self, origin: Origin) -> "_Link":
+    async def _open(self, origin: Origin) -> _Link:
         tls: dict[str, Any] = {}
         if origin.secure:
             tls = {"ssl": self._tls.current(), "server_hostname": origin.host}

@@ -7,12 +7,11 @@ much processor time for a call, and `http.client` has no asyncio interface. `too
 import functools
 import re
 from collections.abc import Generator
-from typing import NamedTuple, TypeVar
+from typing import NamedTuple
 
 import httpx
 
-T = TypeVar("T")
-_Parsing = Generator[None, None, T]
+type _Parsing[T] = Generator[None, None, T]
 """Yields whenever it needs more bytes."""
 
 _HEAD_BYTES_MAX = 65536

@@ -1,7 +1,6 @@
 """Adapts the httpx transports that users pass to a client."""
 
 import asyncio
-import concurrent.futures
 import os
 from contextlib import closing
 
@@ -111,7 +110,7 @@ class BridgedHttpxTransport:
         answer = asyncio.run_coroutine_threadsafe(self._transport.fetch(request), self._thread.loop)
         try:
             return answer.result(request.timeout + request.wait)
-        except concurrent.futures.TimeoutError as error:
+        except TimeoutError as error:
             raise httpx.ReadTimeout("timed out") from error
         finally:
             answer.cancel()

@@ -4,12 +4,10 @@ import random
 import secrets
 import time
 from collections.abc import Mapping, Sequence
-from typing import Any, NamedTuple, TypeVar
+from typing import Any, NamedTuple
 
 from .http_messages import Response
 
-K = TypeVar("K")
-V = TypeVar("V")
 Partition = tuple[str, int]
 
 PARTITIONS_MAX = 4096
@@ -100,7 +98,7 @@ def _is_id(text: str) -> bool:
     return 0 < len(text) <= _ID_CHARS_MAX
 
 
-def put_bounded(entries: dict[K, V], key: K, value: V, size_max: int) -> None:
+def put_bounded[K, V](entries: dict[K, V], key: K, value: V, size_max: int) -> None:
     """Starts over when full, because later responses bring back the entries that are still in use."""
     if len(entries) >= size_max and key not in entries:
         entries.clear()

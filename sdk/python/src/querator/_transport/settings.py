@@ -5,14 +5,11 @@ import re
 import ssl
 from collections.abc import Sequence
 from dataclasses import dataclass, field
-from typing import TypeVar
 
 import httpx
 
 from .._base.durations import Duration, positive_seconds
 from .tls import TlsFiles
-
-C = TypeVar("C", bound="Configured")
 
 
 @dataclass(frozen=True)
@@ -79,7 +76,7 @@ class Configured:
         self._closed = False
         self._reset()
 
-    def _as(self, kind: type[C]) -> C:
+    def _as[C: Configured](self, kind: type[C]) -> C:
         """Returns a client of the other kind with the same settings."""
         other = kind.__new__(kind)
         other._settings, other._closed = self._settings, False

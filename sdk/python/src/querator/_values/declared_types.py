@@ -3,7 +3,6 @@
 import dataclasses
 import functools
 import itertools
-import sys
 from collections.abc import Collection, Iterable, Iterator, Mapping, Sequence
 from datetime import date, datetime
 from decimal import Decimal
@@ -14,7 +13,6 @@ from typing import (
     Any,
     ClassVar,
     Literal,
-    Union,
     get_args,
     get_origin,
     get_type_hints,
@@ -31,7 +29,6 @@ Options = tuple[Any, ...]
 
 LISTS = (list, Sequence, Collection, Iterable)
 MAPS = (dict, Mapping)
-UNIONS = (Union, UnionType)
 _BASIC = (
     Any,
     object,
@@ -90,7 +87,7 @@ def _qualifier(hint: Any) -> object:
 def options_of(*types: Any) -> Options:
     found: list[Any] = []
     for each in map(underlying, types):
-        found += options_of(*get_args(each)) if get_origin(each) in UNIONS else [each]
+        found += options_of(*get_args(each)) if get_origin(each) is UnionType else [each]
     return tuple(found)
 
 
@@ -116,7 +113,7 @@ def _if_resolvable(wanted: Any) -> Any:
     """pydantic also resolves local names and type variables, so its fields can have types that we cannot."""
     try:
         list(_parts(wanted))
-    except (NameError, TypeError):
+    except NameError, TypeError:
         return Any
     return wanted
 
@@ -131,7 +128,7 @@ def tuple_types(wanted: Any) -> tuple[Any, ...]:
 @functools.lru_cache(maxsize=1024)
 def field_types(record: type) -> dict[str, Any]:
     return {
-        name: _resolved(hint, record.__module__)
+        name: _normalized(hint)
         for name, hint in get_type_hints(record).items()
         if hint is not dataclasses.KW_ONLY and get_origin(hint) is not ClassVar
     }
@@ -148,14 +145,12 @@ def layout(record: Any) -> tuple[dict[str, Any], frozenset[str], list[str]]:
     return field_types(record), frozenset(), [f.name for f in dataclasses.fields(record) if not f.init]
 
 
-def _resolved(hint: Any, module: str) -> Any:
-    """Python 3.10 leaves the name in `list["Order"]` a string."""
-    if isinstance(hint, str):
-        return getattr(sys.modules[module], hint, hint)
-    base = Union if isinstance(hint, UnionType) else get_origin(hint)
-    if base in (Union, tuple, *LISTS, *MAPS) and get_args(hint):
+def _normalized(hint: Any) -> Any:
+    """Makes `typing.List[int]` equal to `list[int]`, so that the fields of two records can be compared."""
+    base = get_origin(hint)
+    if base in (UnionType, tuple, *LISTS, *MAPS) and get_args(hint):
         generic: Any = base
-        return generic[tuple(_resolved(each, module) for each in get_args(hint))]
+        return generic[tuple(_normalized(each) for each in get_args(hint))]
     return hint
 
 
@@ -209,7 +204,7 @@ def has_handle(wanted: Any) -> bool:
 def _is_basic_part(part: Any) -> bool:
     base = base_of(part)
     return (
-        base in (*_BASIC, *UNIONS)
+        base in (*_BASIC, UnionType)
         or (base in MAPS and get_args(part)[:1] in ((), (str,)))
         or is_typeddict(base)
         or dataclasses.is_dataclass(base)
@@ -229,7 +224,7 @@ def require_json_type(wanted: Any, handles: bool = False) -> None:
     """Refuses a type that JSON cannot be decoded as. Only the values of steps can have `handles`."""
     for part in map(underlying, _parts(wanted)):
         base = base_of(part)
-        if base in UNIONS:
+        if base is UnionType:
             _require_distinct(options_of(part))
         elif is_handle(base):
             if not handles:

@@ -73,7 +73,7 @@ def own_type(value: object) -> Any:
         return Any
     try:
         require_json_type(type(value), handles=True)
-    except (NameError, TypeError, AttributeError, SyntaxError):  # It can then only arrive as a dict.
+    except NameError, TypeError, AttributeError, SyntaxError:  # It can then only arrive as a dict.
         return Any
     return type(value)
 

@@ -71,7 +71,7 @@ def _fields_of(record: Any) -> dict[str, Any]:
 def _fields_that_need_types(record: type) -> dict[str, Options]:
     try:
         return {name: options_of(each) for name, each in field_types(record).items() if not is_basic(each)}
-    except (NameError, TypeError, AttributeError, SyntaxError):  # A producer needs no valid annotations.
+    except NameError, TypeError, AttributeError, SyntaxError:  # A producer needs no valid annotations.
         return {}
 
 
@@ -175,5 +175,5 @@ def _guess(data: bytes) -> Any:
         return text or None
     try:
         return json.loads(data)
-    except (ValueError, RecursionError):
+    except ValueError, RecursionError:
         return text

@@ -22,7 +22,7 @@ def dump(model: Any) -> object:
 def _require_model_unchanged(model: Any, dumped: Any, path: str) -> None:
     try:
         value = model.model_dump(by_alias=True)
-    except (TypeError, ValueError):  # Outside JSON mode, a set of models would become a set of dicts.
+    except TypeError, ValueError:  # Outside JSON mode, a set of models would become a set of dicts.
         if getattr(model, "__pydantic_root_model__", False):
             _require_unchanged(model.root, dumped, path)
         else:

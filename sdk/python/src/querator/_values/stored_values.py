@@ -109,7 +109,7 @@ def _applies_by_default(function: Callable[..., object], name: str, wanted: Any)
     """Programs that were written for version 0.4 may rely on plain JSON in all other cases."""
     try:
         return inspect.isroutine(function) and is_basic(wanted) and get_type_hints(function)[name] == wanted
-    except (NameError, TypeError):
+    except NameError, TypeError:
         return False
 
 

@@ -28,7 +28,7 @@ def _read_time(text: str) -> datetime:
         raise ValueError(f"a time with a named zone needs an offset, unlike {text!r}")
     try:
         return instant.astimezone(ZoneInfo(zone))
-    except (KeyError, OSError):
+    except KeyError, OSError:
         raise ValueError(f"the time zone {zone!r} is unknown") from None
 
 

@@ -8,13 +8,13 @@ from collections.abc import Callable
 from datetime import date, datetime
 from decimal import Decimal
 from enum import Enum
+from types import UnionType
 from typing import Any, Literal, get_args, get_origin
 
 from . import pydantic_models
 from .declared_types import (
     LISTS,
     MAPS,
-    UNIONS,
     has_decimal,
     has_fields,
     is_named_tuple,
@@ -50,7 +50,7 @@ def _convert(value: Any, wanted: Any, path: str) -> Any:
         return convert_record(value, wanted, path)
     wanted = underlying(wanted)
     base, arguments = get_origin(wanted) or wanted, get_args(wanted)
-    if base in UNIONS:
+    if base is UnionType:
         return _best_fitting(value, options_of(*arguments), path)
     if base is Decimal and type(value) is int:
         return Decimal(value)
@@ -169,7 +169,7 @@ def _distance(value: Any, converted: Any) -> int:
     elif dataclasses.is_dataclass(converted):
         converted = {each.name: getattr(converted, each.name, None) for each in dataclasses.fields(converted)}
     if isinstance(value, list) and isinstance(converted, list):
-        return sum(map(_distance, value, converted))
+        return sum(map(_distance, value, converted, strict=False))
     if not (isinstance(value, dict) and isinstance(converted, dict)):
         return 0
     kept = value.keys() & converted.keys()

@@ -2,15 +2,13 @@
 
 import re
 from collections.abc import Iterable
-from typing import Any, TypeVar
-
-E = TypeVar("E", bound=Exception)
+from typing import Any
 
 _NAMED_MAX = 20
 _NOTE = "_querator_misfit"
 
 
-def located(error: E, path: str, wanted: Any) -> E:
+def located[E: Exception](error: E, path: str, wanted: Any) -> E:
     """Notes where a constructor or a parser has failed, and leaves the error's own text as it is."""
     if type(error).__name__ == "ValidationError" and callable(details := getattr(error, "errors", None)):
         places = ((".".join(map(str, (path, *each["loc"]))), each["type"]) for each in details())
@@ -20,7 +18,7 @@ def located(error: E, path: str, wanted: Any) -> E:
     return noted(error, f"{path} is not a valid {getattr(wanted, '__name__', wanted)}")
 
 
-def noted(error: E, problem: str) -> E:
+def noted[E: Exception](error: E, problem: str) -> E:
     vars(error)[_NOTE] = problem
     return error
 

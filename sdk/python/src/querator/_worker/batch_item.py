@@ -16,17 +16,17 @@ from .._steps.policy import Policy
 class _OnFirstUse:
     """Like `functools.cached_property`, but threads that race for it get the same value."""
 
-    def __init__(self, create: Callable[["BatchItem"], object]) -> None:
+    def __init__(self, create: Callable[[BatchItem], object]) -> None:
         self._create = create
 
     def __set_name__(self, _: type, name: str) -> None:
         self._name = name
 
-    def __get__(self, item: "BatchItem | None", _: type) -> Any:
+    def __get__(self, item: BatchItem | None, _: type) -> Any:
         return self if item is None else vars(item).setdefault(self._name, self._create(item))
 
 
-def _new_attempt(item: "BatchItem") -> Attempt:
+def _new_attempt(item: BatchItem) -> Attempt:
     attempt = Attempt(item._fields)
     attempt.policy = item._policy
     return attempt
@@ -52,7 +52,7 @@ class BatchItem(Item[Any]):
     def _call(self, blocking: bool) -> NoReturn:
         raise RuntimeError("a batch handler cannot use steps or waits")
 
-    def _for_next_call(self) -> "BatchItem":
+    def _for_next_call(self) -> BatchItem:
         """A copy, so that neither a time-out nor a thread of an earlier call affects the next call."""
         item = copy.copy(self)
         item._mark = None
@@ -68,7 +68,7 @@ def read_batch_item(policy: Policy, queue: str, partition: int, fields: Json) ->
     item.data = binascii.a2b_base64(fields.get("bytes", ""))
     item.queue = queue
     item.partition = partition
-    item.id = fields["id"]
+    item.id = str(fields["id"])
     item.origin = fields.get("origin", item.id)
     item.kind = fields.get("kind", "")
     item.reference = fields.get("reference", "")

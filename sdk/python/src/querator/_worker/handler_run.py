@@ -18,7 +18,7 @@ START_SECONDS_MAX = 2.0
 class Run:
     """One call of a handler. The runner sets `began` and `thread`, and the worker's loop owns the rest."""
 
-    def __init__(self, item: Item[Any], fields: Json, ended: Callable[["Run"], object]) -> None:
+    def __init__(self, item: Item[Any], fields: Json, ended: Callable[[Run], object]) -> None:
         self.item = item
         self.fields = fields
         """The item as the node sent it, without its payload."""

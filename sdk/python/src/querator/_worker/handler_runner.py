@@ -129,7 +129,7 @@ def _stack_of(thread: int | None) -> str:
     return "".join(traceback.format_stack(frame, _FRAMES_MAX)) if frame else ""
 
 
-def _awaits_of(task: "asyncio.Task[Any]") -> str:
+def _awaits_of(task: asyncio.Task[Any]) -> str:
     """The stack of a suspended task, or nothing if it is running. `Task.get_stack` has only one frame."""
     frames = []
     coroutine: Any = task.get_coro()

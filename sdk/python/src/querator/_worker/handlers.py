@@ -314,7 +314,7 @@ def payload_of(
     if route.flat_fields and item.encoding == "json":
         try:
             parsed = parse_for(item.data, wanted)
-        except (ValueError, ArithmeticError, RecursionError):
+        except ValueError, ArithmeticError, RecursionError:
             parsed = None  # The code below reports it.
         if type(parsed) is dict and route.flat_fields.issuperset(parsed):
             return read_payload(item, convert_record, parsed, wanted, "payload")

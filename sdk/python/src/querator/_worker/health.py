@@ -40,11 +40,10 @@ class HealthServer:
 
         async def answer(reader: asyncio.StreamReader, writer: asyncio.StreamWriter) -> None:
             self._connections += 1
-            unfinished = (OSError, EOFError, asyncio.LimitOverrunError, asyncio.TimeoutError)
-            # Before Python 3.12, asyncio logs an error for a connection whose task ends as cancelled.
-            with closing(writer), suppress(*unfinished, asyncio.CancelledError):
+            with closing(writer), suppress(OSError, EOFError, asyncio.LimitOverrunError):
                 if self._connections <= _CONNECTIONS_MAX:
-                    request = await asyncio.wait_for(reader.readuntil(b"\r\n\r\n"), _REQUEST_SECONDS)
+                    async with asyncio.timeout(_REQUEST_SECONDS):
+                        request = await reader.readuntil(b"\r\n\r\n")
                     writer.write(_response(request, problem()))
             self._connections -= 1
 

@@ -22,7 +22,7 @@ BUSY_WAIT_SECONDS = 0.1
 class Ask(NamedTuple):
     """A lease call to make."""
 
-    source: "Source"
+    source: Source
     items: int
     reserved: int
     """The slots that no other call may use meanwhile."""

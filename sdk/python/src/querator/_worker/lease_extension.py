@@ -33,7 +33,7 @@ class Lease:
         self, loop: asyncio.AbstractEventLoop, item: Item[Any], left: float, isolated: bool, cancellable: bool
     ) -> None:
         self.loop = loop
-        """The worker's loop. Before Python 3.12, looking it up takes a system call."""
+        """The worker's loop."""
         self.item = item
         self.fields: Json = {}
         """The item as the node sent it, without its payload. A child process reads its item from them."""
@@ -161,7 +161,7 @@ class LeaseKeeper:
         elif state.get("lost"):
             self._lose(lease)
 
-    def _send_step(self, lease: Lease, name: str, fields: Json) -> "Future[Json]":
+    def _send_step(self, lease: Lease, name: str, fields: Json) -> Future[Json]:
         return asyncio.run_coroutine_threadsafe(self._step_call(lease, name, fields), lease.loop)
 
     async def _step_call(self, lease: Lease, name: str, fields: Json) -> Json:
@@ -282,5 +282,5 @@ class LeaseKeeper:
                 self._lose(lease)
 
 
-def _lease_ended(_call: str, _fields: Json) -> "Future[Json]":
+def _lease_ended(_call: str, _fields: Json) -> Future[Json]:
     raise Cancelled("lease-lost")

@@ -38,7 +38,7 @@ class Plan:
     processes: ProcessPlan | None = None
     prefetches_by_default: bool = False
     """The user has not asked for prefetching, so it applies only where the queues' limits allow it."""
-    declarations: list["Declaration"] = field(default_factory=list)
+    declarations: list[Declaration] = field(default_factory=list)
     batch_size: int = 0
     """It is 0 unless the handlers take batches."""
     batch_wait: float = 0

@@ -84,7 +84,7 @@ class Settler:
         """Makes one call for items of one partition. Only retries and rejections can have mixed verdicts."""
         verb = "retry" if verdicts[0].action == "reject" else verdicts[0].action
         ids = [lease.item.id for lease in leases]
-        written = list(map(_retry_item, ids, verdicts)) if verb == "retry" else ids
+        written = list(map(_retry_item, ids, verdicts, strict=True)) if verb == "retry" else ids
         lane = _lane(verb, leases[0].item.partition, verdicts[0], _NO_TARGETS)
         with self._telemetry.settle_batch(verb, len(leases), process) as trace:
             return await self._call(lane, leases, written, trace.get("traceparent", ""))

@@ -40,7 +40,7 @@ class Contact:
     failed_at = -math.inf
     was_missing = False
     """The queue was not found, so it may have been created again without its failure handlers."""
-    with_handlers: tuple["Declaration", ...] = ()
+    with_handlers: tuple[Declaration, ...] = ()
     """The queue's declarations that have failure handlers."""
 
     @property

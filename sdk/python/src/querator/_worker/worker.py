@@ -6,7 +6,7 @@ from collections import Counter
 from collections.abc import Callable, Mapping, Sequence
 from concurrent.futures import Future, wait
 from datetime import timedelta
-from typing import TYPE_CHECKING, TypeVar, overload
+from typing import TYPE_CHECKING, overload
 
 from .._base.durations import Duration, positive_seconds, seconds
 from .._base.telemetry import Telemetry, TraceMode
@@ -26,7 +26,6 @@ from .work_loop import WorkLoop
 if TYPE_CHECKING:
     from .._tasks.tasks import Tasks
 
-H = TypeVar("H", bound=AnyHandler)
 
 _QUEUES_MAX = 100
 _BATCH_WAIT_SECONDS_MAX = 300
@@ -158,10 +157,10 @@ class Worker:
         return Counts(*(self._counts[fate] for fate in ("complete", "retry", "release", "reject", "lost")))
 
     @overload
-    def handler(self, kind: H, /) -> H: ...
+    def handler[H: AnyHandler](self, kind: H, /) -> H: ...
 
     @overload
-    def handler(self, kind: str = "*", *, queue: str | None = None) -> Callable[[H], H]: ...
+    def handler[H: AnyHandler](self, kind: str = "*", *, queue: str | None = None) -> Callable[[H], H]: ...
 
     def handler(self, kind: str | AnyHandler = "*", *, queue: str | None = None) -> object:
         """A decorator that makes a function the handler of a kind: `@worker.handler("welcome")`.
@@ -170,7 +169,7 @@ class Worker:
         the handler gets only that queue's items. A match of the kind wins over a match of the queue.
         """
 
-        def register(function: H) -> H:
+        def register[H: AnyHandler](function: H) -> H:
             if self._stop:
                 raise RuntimeError("add handlers before the worker starts")
             self._handlers.add(function, name, queue)
@@ -218,7 +217,7 @@ class Worker:
         if self._stop:
             self._stop(grace)
 
-    def __enter__(self) -> "Worker":
+    def __enter__(self) -> Worker:
         self._require_startable()
         handlers = LoopThread("querator-async-handlers")
         try:
@@ -242,7 +241,7 @@ class Worker:
         self.stop()
         self._ended.result()
 
-    async def __aenter__(self) -> "Worker":
+    async def __aenter__(self) -> Worker:
         self._require_startable()
         self._start(asyncio.get_running_loop())
         if self._has_failure_handlers():

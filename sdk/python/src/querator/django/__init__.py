@@ -1,6 +1,6 @@
 """A Django app with a backend for `django.tasks`, its worker command, and the outbox model.
 
-The backend needs Django 6. The middleware and the model also work with Django 5.2.
+It needs Django 6.
 """
 
 import django

@@ -5,7 +5,7 @@ from __future__ import annotations
 from collections.abc import Callable, Sequence
 from datetime import UTC, datetime, timedelta
 from functools import cached_property
-from typing import Any, ParamSpec, TypeVar
+from typing import Any
 
 from django.core import checks
 from django.core.exceptions import ImproperlyConfigured
@@ -32,9 +32,6 @@ from ._ids import job_of, new_id, short_name
 from ._lookup import Found, find_in_outbox, find_in_queue
 from ._options import Options
 from ._records import Call, History, as_enqueued, aware, now, task_result
-
-P = ParamSpec("P")
-R = TypeVar("R")
 
 # The lowest Django priority of Querator's priorities 1 to 4.
 _PRIORITY_BOUNDS = (50, 1, 0, -49)
@@ -71,7 +68,7 @@ class QueratorBackend(BaseTaskBackend):
             )
         _registry.register(task)
 
-    def enqueue(self, task: Task[P, R], args: list[Any], kwargs: dict[str, Any]) -> TaskResult[P, R]:
+    def enqueue[**P, R](self, task: Task[P, R], args: list[Any], kwargs: dict[str, Any]) -> TaskResult[P, R]:
         self.validate_task(task)
         if task.backend != self.alias:
             task = task.using(backend=self.alias)
@@ -186,7 +183,7 @@ class QueratorBackend(BaseTaskBackend):
         return found or find_in_queue(self.client, job)
 
 
-def _with_time(task: Task[P, R], start: datetime) -> Task[P, R]:
+def _with_time[**P, R](task: Task[P, R], start: datetime) -> Task[P, R]:
     """Django documents that `run_after` can be a `timedelta`, but its validation fails for one."""
     delay: object = task.run_after
     return task.using(run_after=start.astimezone(UTC) + delay) if isinstance(delay, timedelta) else task

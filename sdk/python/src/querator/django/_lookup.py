@@ -99,7 +99,7 @@ def _dead_letter(client: Client, dead_queue: str, origin: str) -> bytes:
 def _call(payload: bytes) -> Call:
     try:
         return read_call(payload)
-    except (ValueError, TypeError):  # The worker rejects such a job, and its error says why.
+    except ValueError, TypeError:  # The worker rejects such a job, and its error says why.
         return Call()
 
 

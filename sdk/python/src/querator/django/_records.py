@@ -5,7 +5,7 @@ from __future__ import annotations
 from dataclasses import dataclass, field
 from datetime import datetime
 from traceback import format_exception
-from typing import Any, ParamSpec, TypeVar
+from typing import Any
 
 from django.conf import settings
 from django.tasks import Task, TaskResult, TaskResultStatus
@@ -18,9 +18,6 @@ from .._steps.checkpoints import DJANGO_HISTORY
 from .._values.job_handles import HANDLE_KINDS, HandleKind
 from .._values.payloads import decode, to_json
 from . import _registry
-
-P = ParamSpec("P")
-R = TypeVar("R")
 
 HISTORY_NAME = DJANGO_HISTORY
 
@@ -95,7 +92,7 @@ def as_enqueued(task: Task[..., Any], backend: str, queue: str, call: Call) -> T
     return task.using(backend=backend, queue_name=queue, priority=call.priority, run_after=run_after)
 
 
-def task_result(
+def task_result[**P, R](
     task: Task[P, R],
     result_id: str,
     status: TaskResultStatus,

@@ -34,7 +34,7 @@ def _load_with_a_new_id(instance: Outbox, raw: bool, **_: object) -> None:
 class _NoRows(models.Manager["OutboxState"]):
     """Keeps the nodes' state out of `dumpdata`."""
 
-    def get_queryset(self) -> "models.QuerySet[OutboxState]":
+    def get_queryset(self) -> models.QuerySet[OutboxState]:
         return super().get_queryset().none()
 
 

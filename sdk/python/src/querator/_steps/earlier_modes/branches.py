@@ -1,7 +1,5 @@
 """Recognises the branches of one fan-out, such as `pool.map` or `asyncio.gather` over a list."""
 
-from __future__ import annotations
-
 import asyncio
 import threading
 import traceback

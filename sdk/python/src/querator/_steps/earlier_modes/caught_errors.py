@@ -4,8 +4,6 @@ A step's error is stored when the handler continues with another call, and a rep
 the handler's own code fails afterwards, the record is withdrawn, so that the retry runs the step again.
 """
 
-from __future__ import annotations
-
 import re
 import threading
 from typing import TYPE_CHECKING

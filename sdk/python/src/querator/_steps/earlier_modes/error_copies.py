@@ -107,7 +107,7 @@ def _slots(error: BaseException) -> list[str]:
 def _is_storable(value: object) -> bool:
     try:
         return _is_plain(value) and len(to_json(value).encode()) <= _VALUE_BYTES_MAX
-    except (RecursionError, ValueError):
+    except RecursionError, ValueError:
         return False
 
 

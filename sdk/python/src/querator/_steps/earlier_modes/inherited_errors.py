@@ -1,7 +1,5 @@
 """Replays the caught errors that an earlier mode has stored, and never stores or withdraws one."""
 
-from __future__ import annotations
-
 from typing import TYPE_CHECKING
 
 from ..._base.error_text import describe, leaves_of

@@ -1,7 +1,5 @@
 """Connects the rules for caught errors to the steps."""
 
-from __future__ import annotations
-
 from collections.abc import Callable
 from typing import TYPE_CHECKING
 from weakref import WeakSet

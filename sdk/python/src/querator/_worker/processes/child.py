@@ -25,7 +25,7 @@ EXIT_SECONDS = 5.0
 class Child:
     """The `on_` methods receive the child's messages. Owned by the worker's loop."""
 
-    def __init__(self, plan: Plan, limits: QueueLimits, on_idle: Callable[["Child"], None]) -> None:
+    def __init__(self, plan: Plan, limits: QueueLimits, on_idle: Callable[[Child], None]) -> None:
         assert plan.processes
         self.run: Run | None = None
         self.has_started = False
@@ -137,7 +137,7 @@ class Child:
         if self._deadline:
             self._deadline.cancel()
 
-    def _call(self, number: int, kind: str, *arguments: Any) -> "Future[Any] | asyncio.Future[Any]":
+    def _call(self, number: int, kind: str, *arguments: Any) -> Future[Any] | asyncio.Future[Any]:
         if not self.run or number != self._job_number:  # The caller is a thread of an earlier job.
             raise Cancelled("lease-lost")
         item = self.run.item
@@ -147,7 +147,7 @@ class Child:
         answer: Future[Any] = call(*arguments)
         return answer
 
-    def _answer(self, call_id: int, call: "Future[Any] | asyncio.Future[Any]") -> None:
+    def _answer(self, call_id: int, call: Future[Any] | asyncio.Future[Any]) -> None:
         self.forward_cancel()  # The step must know if a cancel is why its call has failed.
         if error := Cancelled() if call.cancelled() else call.exception():
             self._process.send_to_job("answer", call_id, None, write_error(error))

@@ -139,7 +139,7 @@ class Jobs:
         with self._sending:
             self._channel.sendall(line)
 
-    def _call(self, number: int, *request: object) -> "Future[Any]":
+    def _call(self, number: int, *request: object) -> Future[Any]:
         answer: Future[Any] = Future()
         answer.set_running_or_notify_cancel()
         self._calls[call_id := next(self._call_ids)] = answer

@@ -26,7 +26,7 @@ class ProcessPool:
         self,
         plan: Plan,
         limits: QueueLimits,
-        spawn: Callable[[Coroutine[Any, Any, None]], "asyncio.Task[None]"],
+        spawn: Callable[[Coroutine[Any, Any, None]], asyncio.Task[None]],
         on_ready: Callable[[], None],
     ) -> None:
         assert plan.processes

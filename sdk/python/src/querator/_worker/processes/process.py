@@ -101,7 +101,7 @@ class Process(asyncio.BufferedProtocol):
         self._disconnected.set_result(None)
         self.kill()
 
-    async def _exit_code(self, process: "subprocess.Popen[bytes]", link: socket.socket) -> int:
+    async def _exit_code(self, process: subprocess.Popen[bytes], link: socket.socket) -> int:
         link.setblocking(False)
         report = b""
         while more := await self._loop.sock_recv(link, 64):
@@ -123,7 +123,7 @@ def _crash_file() -> IO[bytes]:
     return tempfile.TemporaryFile(buffering=0)
 
 
-def _start(plan: ProcessPlan, link: int, descriptors: list[int]) -> "subprocess.Popen[bytes]":
+def _start(plan: ProcessPlan, link: int, descriptors: list[int]) -> subprocess.Popen[bytes]:
     """Starts a new interpreter instead of forking, so that the child inherits no connections or locks."""
     setup = {
         "plan": asdict(plan),

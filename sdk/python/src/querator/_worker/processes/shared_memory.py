@@ -9,7 +9,7 @@ def track_only_created_segments() -> None:
     register, unregister = resource_tracker.register, resource_tracker.unregister
 
     def register_if_created(name: str, rtype: str) -> None:
-        # The caller is `SharedMemory.__init__`, which has no `track=False` before Python 3.13.
+        # The caller is `SharedMemory.__init__`, and the handler's code may not pass `track=False`.
         if rtype != "shared_memory" or sys._getframe(1).f_locals.get("create", True):
             register(name, rtype)
 
