@@ -50,12 +50,16 @@ PARALLEL_FILES = 3
 
 def python_tests(release: Release) -> str:
     """This interpreter has today's SDK installed, and the release's sources are not on its path."""
-    plugins = {"PYTHONPATH": str(ROOT / "sdk/python/tests/plugins")}
+    variables = {
+        "PYTHONPATH": str(ROOT / "sdk/python/tests/plugins"),
+        # Some tests fork beside threads on purpose, and compare an output that would have Python's warning.
+        "PYTHONWARNINGS": "ignore:This process:DeprecationWarning",
+    }
     parallel = ["-p", "parallel", f"--numprocesses={PARALLEL_FILES}", "--dist=loadfile"]
     files = release.sources.glob("sdk/python/tests/**/test_*.py")
     repeated = [f"--ignore={file}" for file in files if _is_left_out(release, file, "sdk/python/tests")]
     with _node() as env:
-        return _pytest(release, sys.executable, env | plugins, "tests", *parallel, *repeated)
+        return _pytest(release, sys.executable, env | variables, "tests", *parallel, *repeated)
 
 
 def python_workflows(release: Release) -> str:

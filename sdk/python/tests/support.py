@@ -65,7 +65,9 @@ def program(source, url, queue):
     """Runs Python source that can use `Client`, `Worker`, `QUEUE` and some standard modules."""
     head = "import asyncio, multiprocessing, os, signal, sys, threading, time\n"
     head += f"from querator import *\nQUEUE = {queue!r}\n"
-    return running(sys.executable, "-c", head + textwrap.dedent(source), QUERATOR_URL=url)
+    # Some programs fork beside threads on purpose, and Python's warning would be mixed into their output.
+    quiet = "-Wignore:This process:DeprecationWarning"
+    return running(sys.executable, quiet, "-c", head + textwrap.dedent(source), QUERATOR_URL=url)
 
 
 class Tap(httpx.AsyncHTTPTransport):

@@ -69,6 +69,15 @@ def hang_without_limit() -> None:
 
 
 @tasks.task
+def use_fork_server() -> int:
+    """Leaving the block ends the pool's process with SIGTERM."""
+    with multiprocessing.get_context("forkserver").Pool(1) as pool:
+        square = pool.apply(pow, (7, 2))
+        pool.apply_async(time.sleep, (600,))
+        return square
+
+
+@tasks.task
 def share_memory() -> None:
     """The pool's process keeps the resource tracker's pipe open."""
     memory, context = SharedMemory(create=True, size=1000), multiprocessing.get_context("spawn")

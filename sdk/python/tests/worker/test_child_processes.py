@@ -296,6 +296,14 @@ def test_shared_memory_outlives_a_child_that_only_attached_to_it(app, crashes):
         removed.unlink(missing_ok=True)
 
 
+@pytest.mark.parametrize("flags", ["--concurrency 1", "--processes 1"])
+def test_a_handler_can_use_the_default_start_method_of_multiprocessing(app, flags):
+    with app.worker(flags):
+        assert [app.enqueue("use_fork_server").result(60) for _ in range(2)] == [49, 49]
+    until(lambda: not app.processes())
+    assert "Traceback" not in app.log()
+
+
 def test_children_start_and_report_crashes_without_a_writable_temporary_directory(app):
     source = "import tempfile\nfrom troubled import tasks\ntempfile.tempdir = '/proc'"
     (app.folder / "read_only.py").write_text(source)
