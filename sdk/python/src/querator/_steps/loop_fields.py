@@ -21,7 +21,7 @@ _MARKS_MAX = 100
 
 
 def fields_of(state: object) -> set[str]:
-    return set(state) if isinstance(state, dict) else set()
+    return set(state) if isinstance(state, dict | frozendict) else set()
 
 
 class LoopFields:

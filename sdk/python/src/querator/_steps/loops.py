@@ -36,7 +36,7 @@ async def loop(
     state_type, result_type = _types_of(call, name, body)
     states = Codec(call, name, state_type, retired, "loop", is_state=True)
     results = Codec(call, name, result_type, retired, "loop")
-    is_untyped = state_type is Any and isinstance(initial, dict)
+    is_untyped = state_type is Any and isinstance(initial, dict | frozendict)
     known = LoopFields(call, name, body, initial) if is_untyped else None
     older_threads = frozenset(threading.enumerate()) if call.is_in_handlers_thread() else None
     _enter(call, Round(call.journal, name, 0, None))
@@ -58,7 +58,7 @@ async def loop(
             if isinstance(returned, Done | Split):
                 call.reject_unstorable(name, "return Done or Split from the handler, after the loop")
             if isinstance(returned, Again):
-                if known and isinstance(returned.state, dict):
+                if known and isinstance(returned.state, dict | frozendict):
                     if FRESH not in stored and returned.state is not state:
                         known.require_known(before - returned.state.keys())
                     await known.record(returned.state.keys() - before)

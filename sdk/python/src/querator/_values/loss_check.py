@@ -5,7 +5,7 @@ The sender decodes its own JSON as the receiver will, and compares the two value
 
 import dataclasses
 import functools
-from collections.abc import Iterable, Sequence
+from collections.abc import Iterable, Mapping, Sequence
 from datetime import datetime
 from enum import Enum
 from itertools import chain
@@ -116,7 +116,7 @@ class _Comparison:
 
     def compare(self, sent: Any, received: Any, path: _Path) -> Loss | None:
         kind = type(sent)
-        if isinstance(sent, dict) and isinstance(received, dict):
+        if isinstance(sent, (dict, frozendict)) and isinstance(received, dict):
             return self._compare_dicts(sent, received, path)
         if isinstance(sent, (list, tuple)) and isinstance(received, (list, tuple)):
             if len(sent) > len(received) or (kind is type(received) and len(sent) < len(received)):
@@ -152,7 +152,7 @@ class _Comparison:
                 return loss
         return None
 
-    def _compare_dicts(self, sent: dict[Any, Any], received: dict[Any, Any], path: _Path) -> Loss | None:
+    def _compare_dicts(self, sent: Mapping[Any, Any], received: dict[Any, Any], path: _Path) -> Loss | None:
         parts = [(str(key), each, received[key]) for key, each in sent.items() if key in received]
         if len(parts) < len(sent):
             self.may_drop_fields = True
@@ -178,7 +178,7 @@ class _Comparison:
         if not self._is_declared_conversion(sent, received, path):
             return self._converted(sent, received, path)
         self.may_drop_fields = True
-        given = sent if isinstance(sent, dict) else {}
+        given = sent if isinstance(sent, (dict, frozendict)) else {}
         return self._compare_all(
             [(each, given[each], getattr(received, each)) for each in names if each in given], path
         )

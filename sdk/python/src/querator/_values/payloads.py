@@ -83,7 +83,7 @@ def writable(value: object, wanted: Any) -> Any:
 def _writable(value: object, options: Options) -> object:
     if options and isinstance(value, list | tuple):
         return [_writable(each, options_at(options, index)) for index, each in enumerate(value)]
-    if options and isinstance(value, dict):
+    if options and isinstance(value, dict | frozendict):
         keys = options_of(*(key for each in options if base_of(each) in MAPS for key in get_args(each)[:1]))
         return {
             _writable_key(key, keys): _writable(each, options_at(options, str(key)))
@@ -96,7 +96,7 @@ def write_handles(value: object) -> object:
     """Replaces the handles of jobs in a step's value with their stored form."""
     if isinstance(value, list | tuple):
         return [write_handles(each) for each in value]
-    if isinstance(value, dict):
+    if isinstance(value, dict | frozendict):
         return {name: write_handles(each) for name, each in value.items()}
     for kind in HANDLE_KINDS.values():
         if isinstance(value, kind.handle_class):

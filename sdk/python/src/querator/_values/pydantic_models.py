@@ -42,7 +42,7 @@ def _require_unchanged(value: Any, dumped: Any, path: str) -> None:
         _require_model_unchanged(value, dumped, path)
     elif dataclasses.is_dataclass(value):
         _require_attributes_unchanged(value, {}, dumped, path)
-    elif isinstance(dumped, dict) and isinstance(value, dict):
+    elif isinstance(dumped, dict) and isinstance(value, dict | frozendict):
         for (name, each), original in zip(dumped.items(), value.values(), strict=False):
             _require_unchanged(original, each, f"{path}.{name}")
     elif isinstance(dumped, list) and isinstance(value, list | tuple | set | frozenset):

@@ -1,0 +1,64 @@
+"""JSON writes a `frozendict` like a `dict`, although it is no subclass."""
+
+from collections.abc import Mapping
+from datetime import date
+from enum import StrEnum
+
+import pytest
+from worlds import simulated
+
+from querator import Again, Done, Tasks, Worker, current_item
+from querator.testing import Simulation, run_item
+
+
+class Size(StrEnum):
+    SMALL = "small"
+
+
+@pytest.mark.parametrize("strict", [False, True, "0.6"])
+def test_its_keys_and_values_follow_the_declared_types(strict):
+    tasks, seen = Tasks("shop", strict=strict), []
+
+    @tasks.task
+    def store(scans: Mapping[date, bytes]):
+        seen.append(scans)
+
+    run_item(tasks, store.item(frozendict({date(2030, 1, 2): b"\xff"})))
+    assert seen == [{date(2030, 1, 2): b"\xff"}]
+
+
+def test_a_value_that_would_arrive_changed_is_refused_with_its_path():
+    @Tasks("shop", strict="0.6").task
+    def store(fields): ...
+
+    with pytest.raises(TypeError, match=r"fields\.size would not arrive as it was sent"):
+        store.item(frozendict(size=Size.SMALL))
+
+
+@pytest.mark.parametrize(("known", "status"), [({}, "scheduled"), ({"refunded": False}, "completed")])
+def test_a_loop_without_a_type_erases_only_the_fields_that_it_knows(known, status):
+    def body(state):
+        if state["id"]:
+            return state
+        current_item().wait_for("go")
+        return Again(frozendict(id=1))
+
+    def worker(initial):
+        return Worker("jobs", lambda item: Done(item.loop("a", body, initial)), strict="0.6")
+
+    simulation = Simulation(worker({"id": 0, "refunded": True}))
+    job = simulation.client.produce("jobs", 0)
+    simulation.run()
+    simulation.deploy(worker(frozendict(id=0, **known)))
+    simulation.client.signal("jobs", job.id, "go")
+    simulation.run(1)
+    assert simulation.client.find("jobs", job.id).status == status
+
+
+def test_a_step_can_return_the_handle_of_a_job_in_it():
+    def handle(item):
+        seen.append(item.once("start", lambda: frozendict(job=tasks.job("17")))["job"].id)
+
+    tasks, seen = Tasks("shop"), []
+    simulated(handle, worker_options={"strict": "0.6"}).result()
+    assert seen == ["17"]
