@@ -9,6 +9,7 @@ import sys
 from typing import Any
 
 from ._base.errors import QueratorError
+from ._base.signatures import signature_of
 from ._tasks.tasks import Tasks
 from ._worker.flags import add_flags, apply_flags
 from ._worker.worker import Worker
@@ -84,7 +85,7 @@ def _load(target: str, parser: argparse.ArgumentParser) -> Worker | Tasks:
         workers = [each for each, value in vars(module).items() if isinstance(value, Worker | Tasks)]
         parser.error(f"the module {module_name!r} has no {name!r}; its workers are {workers}")
     found = getattr(module, name)
-    if inspect.isfunction(found) and not inspect.signature(found).parameters:
+    if inspect.isfunction(found) and not signature_of(found).parameters:
         found = found()
     if not isinstance(found, Worker | Tasks):
         parser.error(f"{target} must be a Worker or Tasks, or a function without arguments that returns one")

@@ -1,5 +1,7 @@
 """What existing Django projects rely on: transactions, settings, fixtures, decorators and deploys."""
 
+from typing import TYPE_CHECKING
+
 import pytest
 from django.core.cache import caches
 from django.core.management import call_command
@@ -17,6 +19,9 @@ from querator import NewItem, Tasks
 from querator._base.strictness import warn_once
 from querator.django.models import Outbox
 from querator.testing import Simulation, run_item
+
+if TYPE_CHECKING:
+    from django.db.models import QuerySet
 
 urlpatterns = [path("orders/", print, name="orders")]
 defined_in_another_module = task(transaction.atomic(elsewhere.double))
@@ -51,6 +56,16 @@ def test_tasks_have_the_url_prefix_and_reuse_their_cache_clients(client, queue):
         seen = [finished(each.using(queue_name=queue).enqueue()).return_value for each in both]
         seen += [each.enqueue().result(60) for each in own_tasks]
     assert seen == [["/shop/orders/", uses] for uses in (1, 2, 3, 4)]
+
+
+@task
+def count_orders(orders: QuerySet[Order] | None = None) -> int:
+    return len(orders or ())
+
+
+def test_a_task_can_name_a_type_that_only_a_type_checker_imports(queue):
+    with task_backends["default"].worker(queue):
+        assert finished(count_orders.using(queue_name=queue).enqueue(orders=[1, 2])).return_value == 2
 
 
 def test_any_worker_replaces_a_connection_that_the_database_has_closed(client, queue):

@@ -1,7 +1,6 @@
 """`Item.loop`: rounds whose checkpoints are discarded by the write that starts the next round."""
 
 import functools
-import inspect
 import operator
 import threading
 from collections.abc import Callable, Sequence
@@ -10,6 +9,7 @@ from typing import Any, get_args, get_origin
 
 from .._base import Json
 from .._base.outputs import Again, Done, Split
+from .._base.signatures import signature_of
 from .._values.declared_types import options_of
 from .._values.job_handles import mentions_handle
 from .._values.stored_values import annotation_of, require_json_type
@@ -109,7 +109,7 @@ async def _run_round(call: StepCall, current: Round, body: Callable[[Any], objec
 def _types_of(call: StepCall, name: str, body: Callable[[Any], object]) -> tuple[Any, Any]:
     """The types of the state and of the result, from a signature such as `(int) -> Again[int] | bool`."""
     try:
-        state = annotation_of(body, next(iter(inspect.signature(body).parameters), ""))
+        state = annotation_of(body, next(iter(signature_of(body).parameters), ""))
         returned = annotation_of(body, "return")
         options = get_args(returned) if get_origin(returned) is UnionType else (returned,)
         results = [each for each in options if (get_origin(each) or each) is not Again]

@@ -7,6 +7,7 @@ from typing import Any, Literal, overload
 
 from .._base import Json
 from .._base.errors import QueratorError
+from .._base.signatures import signature_of
 from .._base.strictness import warn_of_cause
 from .._base.verdicts import Reject
 from .._steps.checkpoints import LOOP_PREFIX, ROUND_PREFIX, is_sent, key_of_step, prefixed, require_name
@@ -184,7 +185,7 @@ def _is_open_loop(stored: Json) -> bool:
 def item_handler(function: Callable[[Failed], object], types: TaskTypes, tasks: Tasks) -> Handler:
     """Makes the user's function a handler of the jobs that a queue adds for it."""
     try:
-        inspect.signature(function).bind(None)
+        signature_of(function).bind(None)
     except TypeError:
         raise TypeError(f"a failure handler is a function that takes one Failed, not {function!r}") from None
     if inspect.isgeneratorfunction(function) or inspect.isasyncgenfunction(function):

@@ -9,6 +9,7 @@ from typing import Any, TypedDict, get_args, get_origin, get_type_hints
 
 from .._base import Json
 from .._base.outputs import Done, Split
+from .._base.signatures import signature_of
 from .._base.strictness import refuse_or_warn
 from .._steps.item import Item
 from .._steps.policy import Policy
@@ -26,7 +27,7 @@ class TaskTypes:
         self._retired = retired
         self._name = name
         self._function = function
-        self._signature = inspect.signature(function)
+        self._signature = signature_of(function)
         if inspect.isgeneratorfunction(function) or inspect.isasyncgenfunction(function):
             raise TypeError(f"the task {name!r} must return its result instead of yielding")
         for each in self._signature.parameters.values():
@@ -41,7 +42,8 @@ class TaskTypes:
         self._positional = [each.name for each in parameters if each.kind == each.POSITIONAL_OR_KEYWORD]
         self._required = {each.name for each in parameters if each.default is each.empty}
         self.defaults = {each.name: each.default for each in parameters if each.default is not each.empty}
-        with suppress(NameError):  # An annotation may name a class that the module defines further down.
+        # An annotation may name a class that is defined further down, or a lazy import that is circular.
+        with suppress(NameError, ImportError):
             self.resolve()
 
     def resolve(self) -> None:

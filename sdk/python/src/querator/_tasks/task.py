@@ -68,6 +68,8 @@ class Task(Generic[P, R_co]):
     if not TYPE_CHECKING:  # Type checkers would otherwise accept every attribute.
 
         def __getattr__(self, name: str) -> object:
+            if name == "__annotations__":  # `update_wrapper` copies only `__annotate__`.
+                return self._function.__annotations__
             advice = f"; use {_FROM_CELERY[name]}" if name in _FROM_CELERY else ""
             raise AttributeError(f"'Task' object has no attribute {name!r}{advice}")
 

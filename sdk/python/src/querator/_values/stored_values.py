@@ -8,6 +8,7 @@ from types import NoneType, SimpleNamespace
 from typing import Any, NoReturn, get_args, get_origin, get_type_hints
 
 from .._base.parts import read_value
+from .._base.signatures import annotations_of, is_routine, signature_of
 from .._base.strictness import refuse_or_warn, warn_once
 from .declared_types import is_basic
 from .declared_types import require_json_type as require_json_type
@@ -63,7 +64,7 @@ def argument_type(function: Callable[..., object], strict: bool = False) -> Any:
     """Like `return_type`, for the first parameter."""
     if not _annotations(function):
         return Any
-    return _applied_annotation(function, next(iter(inspect.signature(function).parameters), ""), strict)
+    return _applied_annotation(function, next(iter(signature_of(function).parameters), ""), strict)
 
 
 def annotation_of(function: Callable[..., object], name: str) -> Any:
@@ -82,11 +83,11 @@ def _definition(function: Any) -> Any:
     function = inspect.unwrap(function)
     if isinstance(function, functools.partial):
         return _definition(function.func)
-    return function if inspect.isroutine(function) else inspect.unwrap(type(function).__call__)
+    return function if is_routine(function) else inspect.unwrap(type(function).__call__)
 
 
 def _annotations(function: Callable[..., object]) -> dict[str, object]:
-    return getattr(function if inspect.isroutine(function) else _definition(function), "__annotations__", {})
+    return annotations_of(function if is_routine(function) else _definition(function))
 
 
 def _applied_annotation(function: Callable[..., object], name: str, strict: bool) -> Any:
@@ -108,7 +109,7 @@ def _applied_annotation(function: Callable[..., object], name: str, strict: bool
 def _applies_by_default(function: Callable[..., object], name: str, wanted: Any) -> bool:
     """Programs that were written for version 0.4 may rely on plain JSON in all other cases."""
     try:
-        return inspect.isroutine(function) and is_basic(wanted) and get_type_hints(function)[name] == wanted
+        return is_routine(function) and is_basic(wanted) and get_type_hints(function)[name] == wanted
     except NameError, TypeError:
         return False
 

@@ -14,6 +14,7 @@ from .._base import Json
 from .._base.current_job import in_batch_handler, running_item
 from .._base.log import warn_of
 from .._base.outputs import Done, Split
+from .._base.signatures import is_routine, signature_of
 from .._base.telemetry import OFF, Carrier, Telemetry
 from .._base.verdicts import GiveBack, Reject, Verdict, verdict_of
 from .._steps.attempt_end import conclude
@@ -108,7 +109,7 @@ class _Route:
         ):
             raise TypeError(f"a handler is a function that takes an Item and does not yield, not {handler!r}")
         function: Any = handler.func if isinstance(handler, functools.partial) else handler
-        if not inspect.isroutine(function):
+        if not is_routine(function):
             function = function.__call__
         self.handler = handler
         self.policy = policy
@@ -125,8 +126,8 @@ def _annotation(handler: Callable[[Any], object], names: dict[str, Any]) -> Any:
     if inspect.isbuiltin(handler):
         return Any
     try:
-        inspect.signature(handler, follow_wrapped=False).bind(None)
-        first = list(inspect.signature(handler).parameters.values())[:1]
+        signature_of(handler, follow_wrapped=False).bind(None)
+        first = list(signature_of(handler).parameters.values())[:1]
         if not first or first[0].annotation is inspect.Parameter.empty:
             return Any
         return get_type_hints(SimpleNamespace(__annotations__={"item": first[0].annotation}), names)["item"]

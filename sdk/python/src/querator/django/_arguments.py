@@ -5,11 +5,13 @@ from __future__ import annotations
 import functools
 import inspect
 import json
+from annotationlib import Format
 from collections.abc import Callable, Sequence
 from typing import Any
 
 from django.tasks import Task
 
+from .._base.signatures import signature_of
 from .._base.strictness import refuse_or_warn
 from .._values.payloads import to_json
 from .._values.unknown_fields import changes
@@ -58,7 +60,7 @@ def require_arguments(task: Task[..., Any], call: Call) -> None:
     while _only_enters_context(function):
         function = function.__wrapped__
     context = [None] if task.takes_context else []
-    inspect.signature(function, follow_wrapped=False).bind(*context, *call.args, **call.kwargs)
+    signature_of(function, follow_wrapped=False).bind(*context, *call.args, **call.kwargs)
 
 
 def _only_enters_context(function: Any) -> bool:
@@ -71,6 +73,6 @@ def _only_enters_context(function: Any) -> bool:
 @functools.lru_cache(maxsize=1024)
 def _parameters(function: Callable[..., object]) -> inspect.FullArgSpec:
     """Looks through the decorators that take only `*args` and `**kwargs`, such as `transaction.atomic`."""
-    own = inspect.getfullargspec(function)
+    own = inspect.getfullargspec(function, annotation_format=Format.FORWARDREF)
     wrapped = getattr(function, "__wrapped__", None)
     return _parameters(wrapped) if inspect.isfunction(wrapped) and not (own.args or own.kwonlyargs) else own
