@@ -4,7 +4,7 @@ import binascii
 import threading
 from collections.abc import Callable, Mapping, Sequence
 from dataclasses import dataclass, field
-from typing import Any, Literal
+from typing import Any, Generic, Literal, TypeVar
 
 from .._base.durations import Duration, parse_time, seconds
 from .._base.parts import Parts, read_value
@@ -13,6 +13,8 @@ from .._client.items import Cancelled, Failure
 from .._values.attributes import Attribute, read_attributes
 from .attempt_state import Attempt
 from .step_methods import StepMethods
+
+T = TypeVar("T")
 
 CancelReason = Literal["lease-lost", "stopping", "max-runtime"]
 
@@ -32,7 +34,7 @@ RARE_FIELDS = frozenset((*_OPTIONAL_FIELDS, "failures", "attributes", "memo", "p
 
 
 @dataclass(eq=False)
-class Item[T](StepMethods):
+class Item(StepMethods, Generic[T]):
     """A leased item. Annotate a handler's parameter as `Item[Email]` to get a checked `Email` as payload."""
 
     payload: T
