@@ -113,7 +113,7 @@ async function countRows({ postgresUrl }, query, ...values) {
 
 /** Every producer gets a connection, and every queue gets its own table, as pg-boss advises for large queues. */
 async function startBoss({ postgresUrl, producers }, queue) {
-  const { PgBoss } = await import("pg-boss-12");
+  const { PgBoss } = await import("pg-boss");
   const boss = await new PgBoss({ connectionString: postgresUrl, max: producers, flowIntervalSeconds: 1 }).start();
   for (const name of [queue, partsQueue(queue)]) {
     await boss.createQueue(name, { partition: true, deleteAfterSeconds: KEEP_SECONDS });

@@ -53,7 +53,6 @@ check(
   workloads.every((name) => Object.hasOwn(WORKLOADS, name)),
   `--workloads takes some of ${defaults.workloads}`,
 );
-check(parseInt(process.versions.node) >= 22, `pg-boss 12 needs Node.js 22.12 or newer, and this is ${process.version}`);
 
 function check(condition, problem) {
   if (!condition) throw new Error(problem);
@@ -63,7 +62,7 @@ const { dependencies } = JSON.parse(readFileSync(new URL("package.json", import.
 const TITLES = {
   querator: "Querator",
   bullmq: `BullMQ ${dependencies.bullmq}`,
-  "pg-boss": `pg-boss ${dependencies["pg-boss-12"].split("@")[1]}`,
+  "pg-boss": `pg-boss ${dependencies["pg-boss"]}`,
   dbos: `DBOS ${dependencies["@dbos-inc/dbos-sdk"]}`,
 };
 const servers = new Servers();

@@ -32,8 +32,10 @@ const ENQUEUE = {
   },
   "pg-boss"(db, queue, payloads) {
     const inTransaction = { db: { executeSql: (text, values) => db.query(text, values) } };
-    const inserted = payloads.map((data) => ({ name: queue, data }));
-    return payloads.length === 1 ? boss.send(queue, payloads[0], inTransaction) : boss.insert(inserted, inTransaction);
+    const inserted = payloads.map((data) => ({ data }));
+    return payloads.length === 1
+      ? boss.send(queue, payloads[0], inTransaction)
+      : boss.insert(queue, inserted, inTransaction);
   },
 };
 

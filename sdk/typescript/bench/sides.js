@@ -73,7 +73,7 @@ const bullmq = (keeps) => ({
 });
 
 export async function startBoss(connectionString) {
-  const { default: PgBoss } = await import("pg-boss");
+  const { PgBoss } = await import("pg-boss");
   return new PgBoss({ connectionString, max: 16 }).start();
 }
 
