@@ -11,9 +11,8 @@ test("the CommonJS example runs from an installed package", async (t) => {
   run("npx", "tsc", "--noEmit", "--skipLibCheck", "--module", "node16");
   run(process.execPath, "dist/handlers.test.js");
 
-  // Before 20.19, Node cannot require ES modules. The flag makes newer versions behave the same.
-  const flags = ["--no-experimental-require-module"].filter((flag) => process.allowedNodeEnvironmentFlags.has(flag));
-  const program = runNode(t, cwd, ...flags, "dist/main.js");
+  // The flag proves that the package has a CommonJS form, which loaders such as Jest's need.
+  const program = runNode(t, cwd, "--no-require-module", "dist/main.js");
   await program.prints(/welcomed ada@example.com/);
   await program.prints(/made the report for 2030-01/);
   await program.stops();
@@ -23,7 +22,8 @@ test("the CommonJS example runs from an installed package", async (t) => {
 nodeTest(
   "child processes load TypeScript with ts-node",
   async ({ client, queue, t }) => {
-    const { cwd } = installExample(t, "commonjs", "ts-node@10.9.2");
+    // ts-node needs the compiler's JavaScript API, which TypeScript 7 does not have.
+    const { cwd } = installExample(t, "commonjs", "ts-node@10.9.2", "typescript@6.0.3");
     const worker = `import { Worker } from "querator";
     void new Worker("${queue}", { processes: require.resolve("./child"), concurrency: 1 }).run();`;
     writeFileSync(`${cwd}/worker.ts`, worker);

@@ -10,7 +10,7 @@ const KEEPS_IMPORT = /\bimport\(\w/;
 function commonJs(text) {
   const source = text.replaceAll("import.meta.url", 'require("node:url").pathToFileURL(__filename)');
   const module = KEEPS_IMPORT.test(text) ? ts.ModuleKind.Node16 : ts.ModuleKind.CommonJS;
-  const compilerOptions = { module, target: ts.ScriptTarget.ES2023 };
+  const compilerOptions = { module, target: ts.ScriptTarget.ES2025 };
   return ts.transpileModule(source, { compilerOptions, fileName: "module.cts" }).outputText;
 }
 

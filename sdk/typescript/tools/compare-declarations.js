@@ -9,7 +9,7 @@ const files = process.argv.slice(2);
 const program = ts.createProgram(files, {
   strict: true,
   module: ts.ModuleKind.NodeNext,
-  lib: ["lib.es2023.d.ts"],
+  lib: ["lib.es2025.d.ts"],
   types: ["node"],
 });
 const checker = program.getTypeChecker();

@@ -18,7 +18,7 @@ const all = readdirSync("test", { recursive: true })
 const { QUERATOR_TEST_URL, QUERATOR_COMMAND } = process.env;
 const node = !QUERATOR_TEST_URL && QUERATOR_COMMAND ? await localNode() : undefined;
 const env = {
-  // From Node 22, the many test processes then compile each library only once.
+  // The many test processes then compile each library only once.
   NODE_COMPILE_CACHE: resolve("node_modules/.cache/node"),
   ...process.env,
   ...(node && { QUERATOR_TEST_URL: node.url }),

@@ -7,15 +7,9 @@ export interface CurrentJob {
 }
 
 const current = new AsyncLocalStorage<CurrentJob>();
-let usesResults = false;
-
-/** Before Node 24, an `AsyncLocalStorage` slows down every promise. A program that has no use for results avoids that. */
-export function noteUseOfResults(): void {
-  usesResults = true;
-}
 
 export function runAsCurrent<R>(job: CurrentJob, handler: () => R): R {
-  return usesResults ? current.run(job, handler) : handler();
+  return current.run(job, handler);
 }
 
 export function currentJob(): CurrentJob | undefined {

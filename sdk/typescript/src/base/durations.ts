@@ -26,20 +26,9 @@ export function parseDuration(text: string): number {
   return parts.reduce((sum, [, number, unit = ""]) => sum + Number(number) * (UNITS[unit] ?? 0), 0);
 }
 
-export interface Deferred<T> {
-  promise: Promise<T>;
-  resolve: (value: T) => void;
-}
-
-export function deferred<T = void>(): Deferred<T> {
-  let resolve!: (value: T) => void;
-  const promise = new Promise<T>((given) => (resolve = given));
-  return { promise, resolve };
-}
-
 /** Waits for a promise, but no longer than `ms`. */
 export async function atMost(ms: number, promise: Promise<unknown>): Promise<void> {
-  const over = deferred();
+  const over = Promise.withResolvers<void>();
   const timer = setTimeout(over.resolve, Math.max(ms, 0));
   await Promise.race([promise, over.promise]).finally(() => clearTimeout(timer));
 }

@@ -1,5 +1,4 @@
 // JSON that does not change values silently.
-import { randomUUID } from "node:crypto";
 import { types } from "node:util";
 import { warnOnce } from "./warnings.js";
 
@@ -45,7 +44,8 @@ function unwritableObject(value: object): string | undefined {
   if (prototype === Object.prototype || prototype === null) return undefined;
   if (types.isBoxedPrimitive(value)) return unwritable(value.valueOf(), {}, "");
   const losesContents =
-    [types.isMap, types.isSet, types.isArrayBufferView, types.isNativeError].some((is) => is(value)) ||
+    [types.isMap, types.isSet, types.isArrayBufferView].some((is) => is(value)) ||
+    Error.isError(value) ||
     (Object.keys(value).length === 0 && hasHiddenState(value, prototype));
   return losesContents ? `an instance of ${value.constructor?.name || "a class"}` : undefined;
 }
@@ -70,12 +70,10 @@ const STRING_OR_NUMBER = /"[^"\\]*(?:\\.[^"\\]*)*"|-?\d[\d.eE+-]*/g;
 export function readJson(text: string): unknown {
   const value: unknown = JSON.parse(text);
   if (!LARGE_NUMBER.test(text)) return value;
-  // Before Node 21 a reviver does not see a number's digits, so they are passed to it in a marked string.
-  const mark = randomUUID();
-  const marked = text.replace(STRING_OR_NUMBER, (token) => (needsBigInt(token) ? `"${mark}${token}"` : token));
-  if (marked === text) return value;
-  return JSON.parse(marked, (_, each: unknown) =>
-    typeof each === "string" && each.startsWith(mark) ? BigInt(each.slice(mark.length)) : each,
+  // A reviver is several times slower than this search, and most long numbers, such as times in microseconds, need none.
+  if (!text.match(STRING_OR_NUMBER)?.filter(needsBigInt).length) return value;
+  return JSON.parse(text, (_, each: unknown, context?: { source: string }) =>
+    typeof each === "number" && needsBigInt(context!.source) ? BigInt(context!.source) : each,
   );
 }
 

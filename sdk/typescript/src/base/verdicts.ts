@@ -1,5 +1,5 @@
 import { Buffer } from "node:buffer";
-import { inspect, types } from "node:util";
+import { inspect } from "node:util";
 import { unmasked, type Mask } from "./credentials.js";
 import { checkedMs } from "./durations.js";
 import { isPlainObject } from "./objects.js";
@@ -246,7 +246,7 @@ function withoutRequests(value: unknown, levels = PRINTED_LEVELS): unknown {
 
 /** Also true of the errors of another realm, such as those that Node throws inside Jest's sandbox. */
 export function isError(value: unknown): value is Error {
-  return value instanceof Error || types.isNativeError(value);
+  return value instanceof Error || Error.isError(value);
 }
 
 /** Any access to a thrown value can throw again, through a getter, a proxy or `toString`. */

@@ -1,4 +1,3 @@
-import { deferred } from "../base/durations.js";
 import { QueratorError } from "../base/errors.js";
 import { writeJson } from "../base/json.js";
 import type * as messages from "../base/messages.js";
@@ -76,7 +75,7 @@ export class Client {
   #connection: Connection;
   readonly #producer: Producer;
   /** Resolves when the client is closed and has no call in flight. */
-  readonly #drained = deferred();
+  readonly #drained = Promise.withResolvers<void>();
   readonly #call: MakeCall = (name, fields) => this.call(name, fields);
   #underWay = 0;
   #closed = false;

@@ -136,5 +136,5 @@ function checkText(field: string, text: unknown): void {
   if (text === "") return;
   demand(typeof text === "string", `${field} is invalid; expected a string`);
   demand(!String(text).includes("\0"), `${field} is invalid; cannot contain a NUL character`);
-  demand(!/\p{Surrogate}/u.test(String(text)), `${field} is invalid; cannot contain half of a surrogate pair`);
+  demand(String(text).isWellFormed(), `${field} is invalid; cannot contain half of a surrogate pair`);
 }

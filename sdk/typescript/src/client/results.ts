@@ -1,5 +1,5 @@
 import { setMaxListeners } from "node:events";
-import { currentJob, noteUseOfResults } from "../base/current-job.js";
+import { currentJob } from "../base/current-job.js";
 import { checkedMs, durationText } from "../base/durations.js";
 import type { QueueItem } from "../base/messages.js";
 import { checkOptions } from "../base/option-checks.js";
@@ -54,7 +54,6 @@ export async function waitForResult(
   checkOptions("the options of result", options, { timeoutMs: true, onProgress: true });
   const { timeoutMs, onProgress } = options;
   const deadline = timeoutMs === undefined ? Infinity : performance.now() + checkedMs("timeoutMs", timeoutMs);
-  noteUseOfResults();
   const signal = currentJob()?.awaitsResult();
   let seen: string | undefined;
   let progress = "";

@@ -1,4 +1,3 @@
-import { noteUseOfResults } from "../base/current-job.js";
 import type { FailureHandler } from "../base/messages.js";
 import { checkOptions } from "../base/option-checks.js";
 import { Done, Split, type NextItem } from "../base/outputs.js";
@@ -66,7 +65,6 @@ export class Task<P, R = unknown, PO = Stored<P>, RO = Stored<R>> {
     );
     this.#result = options.result && new Shape({ schema: options.result }, `the result of '${kind}'`);
     registerTask(this.queue, kind, { tasks, schema: options.result });
-    if (tasks.settings.keepMs) noteUseOfResults();
   }
 
   /** Adds a job, and resolves when it is stored. It creates the queue if that is missing. */

@@ -1,7 +1,6 @@
 // Compares what a job did with replays to what its handler does when it runs straight through.
 import { AsyncLocalStorage } from "node:async_hooks";
 import { setImmediate as nextTurn } from "node:timers/promises";
-import { deferred } from "../base/durations.js";
 import type { Checkpoint } from "../base/messages.js";
 import { copyOf } from "../base/objects.js";
 import { mayStayUnhandled } from "../base/unhandled-rejections.js";
@@ -55,7 +54,7 @@ class StraightRun {
   readonly #called = new Set<string>();
   readonly #pending: Pending[] = [];
   readonly #saved: Map<string, Checkpoint>;
-  #changed = deferred();
+  #changed = Promise.withResolvers<void>();
   #stopped = false;
 
   constructor(
@@ -94,7 +93,8 @@ class StraightRun {
     const ending = Promise.allSettled([handler]).then(() => (ended = true));
     try {
       while (!ended || this.#pending.length > 0) {
-        if (this.#pending.length === 0) await Promise.race([ending, (this.#changed = deferred()).promise]);
+        if (this.#pending.length === 0)
+          await Promise.race([ending, (this.#changed = Promise.withResolvers<void>()).promise]);
         await nextTurn();
         const unknown = this.#pending.find(({ recorded }) => !recorded);
         if (unknown && !ended) return `calls ${unknown.name}, which the replays skipped`;

@@ -26,7 +26,7 @@ export function raceToConnect(host: string, start: (elapsedMs: number) => Attemp
 
   const attempts: Attempt[] = [];
   let winner: Attempt | undefined;
-  let resolve: (answer: Promise<Answer>) => void;
+  const { promise: answer, resolve } = Promise.withResolvers<Answer>();
   const finish = (attempt: Attempt): Attempt => {
     if (winner) return winner;
     winner = attempt;
@@ -55,7 +55,6 @@ export function raceToConnect(host: string, start: (elapsedMs: number) => Attemp
     const elapsedMs = performance.now() - began;
     if (isResolved && elapsedMs >= SECOND_ATTEMPT_MS && attempts.length < ATTEMPTS_MAX) enter(start(elapsedMs));
   }, NEXT_ATTEMPT_MS);
-  const answer = new Promise<Answer>((settle) => (resolve = settle));
   enter(first);
   return {
     answer,

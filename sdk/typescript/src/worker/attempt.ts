@@ -1,5 +1,5 @@
 import { maskFor, type Mask } from "../base/credentials.js";
-import { noteUseOfResults, runAsCurrent, type CurrentJob } from "../base/current-job.js";
+import { runAsCurrent, type CurrentJob } from "../base/current-job.js";
 import { keepsNothing, QueratorError } from "../base/errors.js";
 import type { FailedJob, QueueLeaseItem, QueuePartsResponse } from "../base/messages.js";
 import { Done, Split } from "../base/outputs.js";
@@ -101,7 +101,6 @@ export class Attempt implements CurrentJob {
 
   /** Resolves to what the handler has returned, or to the `Split` with which the job waits. */
   async run(): Promise<unknown> {
-    if (this.#keeps) noteUseOfResults();
     // Middleware sees a wait as a normal return, and so does not roll back what the stored steps have done.
     const dispatch = () => this.router.dispatch(this.item, (handler) => this.#steps.supervise(handler));
     let returned: unknown;

@@ -1,4 +1,3 @@
-import { deferred, type Deferred } from "../base/durations.js";
 import type { Result } from "./loop-protocol.js";
 import { COMPLETED, STARTED, type Slots } from "./slots.js";
 
@@ -14,7 +13,7 @@ const SWEEP_MS = 2;
 export class Inbox {
   readonly #expected: ({ key: number; resolve: (result: Result) => void } | undefined)[] = [];
   #timer?: NodeJS.Timeout;
-  #started?: Deferred<void>;
+  #started?: PromiseWithResolvers<void>;
 
   constructor(private readonly slots: Slots) {}
 
@@ -27,7 +26,7 @@ export class Inbox {
 
   /** Resolves when the handlers of all expected items have started. */
   async started(): Promise<void> {
-    if (this.#timer) await (this.#started ??= deferred()).promise;
+    if (this.#timer) await (this.#started ??= Promise.withResolvers()).promise;
   }
 
   receive(key: number, result: Result): void {

@@ -1,5 +1,5 @@
 import { Buffer } from "node:buffer";
-import { deferred, parseDuration, TIMER_MS_MAX, type Deferred } from "../base/durations.js";
+import { parseDuration, TIMER_MS_MAX } from "../base/durations.js";
 import type { QueueExtendedItem, QueueExtendResponse, QueueLeaseItem, QueueLeaseResponse } from "../base/messages.js";
 import { ITEMS_MAX } from "../client/batching.js";
 import { PROGRESS_BYTES_MAX, type CancelReason } from "../steps/item.js";
@@ -39,7 +39,7 @@ export class Lease {
   /** The progress that the last extension carried. */
   reported = "";
   reportedAt = -Infinity;
-  #interrupted?: Deferred<CancelReason | "revoked">;
+  #interrupted?: PromiseWithResolvers<CancelReason | "revoked">;
 
   constructor(
     { queue, partition, cancellable, receivedAt }: Pick<Lease, "queue" | "partition" | "cancellable" | "receivedAt">,
@@ -55,8 +55,8 @@ export class Lease {
   }
 
   /** An item is revoked if its handler cannot start because the event loop is blocked. */
-  get interrupted(): Deferred<CancelReason | "revoked"> {
-    return (this.#interrupted ??= deferred());
+  get interrupted(): PromiseWithResolvers<CancelReason | "revoked"> {
+    return (this.#interrupted ??= Promise.withResolvers());
   }
 
   get mayStart(): boolean {

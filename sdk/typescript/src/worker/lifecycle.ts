@@ -1,5 +1,5 @@
 import { setMaxListeners } from "node:events";
-import { checkedMs, deferred, TIMER_MS_MAX } from "../base/durations.js";
+import { checkedMs, TIMER_MS_MAX } from "../base/durations.js";
 import { QueratorError } from "../base/errors.js";
 import { logTo, type Log, type Warn } from "../base/log.js";
 import { observe, type Operation } from "../base/telemetry.js";
@@ -36,10 +36,10 @@ export class Lifecycle {
   readonly log: Log;
   readonly warn: Warn = (message, values) => this.log("warn", message, values);
   readonly #healthAddress: Address | undefined;
-  readonly #ended = deferred<Failure | undefined>();
+  readonly #ended = Promise.withResolvers<Failure | undefined>();
   readonly #stopping = new AbortController();
   readonly #closed = new AbortController();
-  readonly #cleanedUp = deferred();
+  readonly #cleanedUp = Promise.withResolvers<void>();
   #began = false;
   #loop?: Promise<Send>;
   #sendNow?: Send;

@@ -45,7 +45,7 @@ async function onThread(plan: Plan, report: (report: Report) => void): Promise<S
     }
   });
   await once(thread, "message");
-  thread.on("error", (error) =>
+  thread.on("error", (error: Error) =>
     report({ type: "ended", failure: { message: `the worker's thread failed: ${error.stack}` } }),
   );
   return (command) => thread.postMessage(command);

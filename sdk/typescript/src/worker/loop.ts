@@ -1,5 +1,5 @@
 import { setMaxListeners } from "node:events";
-import { atMost, deferred } from "../base/durations.js";
+import { atMost } from "../base/durations.js";
 import { endsWorker, type QueratorError } from "../base/errors.js";
 import type { Warn } from "../base/log.js";
 import { Connection } from "../transport/connection.js";
@@ -14,7 +14,7 @@ const LAST_CALLS_MS = 4000;
 export abstract class Loop {
   protected readonly connection: Connection;
   protected readonly keeper: LeaseKeeper;
-  protected readonly graceOver = deferred();
+  protected readonly graceOver = Promise.withResolvers<void>();
   protected readonly warn: Warn = (message, values) => this.report({ type: "warn", message, values });
   /** How many promises that were passed to `spawn` have not ended. */
   protected tasks = 0;

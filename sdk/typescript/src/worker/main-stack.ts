@@ -1,5 +1,5 @@
 import type { Session } from "node:inspector";
-import { atMost, deferred } from "../base/durations.js";
+import { atMost } from "../base/durations.js";
 
 export const STACK_WAIT_MS = 500;
 
@@ -17,7 +17,7 @@ export async function mainThreadStack(): Promise<string> {
     return ""; // This runtime has no inspector.
   }
   let stack = "";
-  const answered = deferred();
+  const answered = Promise.withResolvers<void>();
   session.post("Runtime.evaluate", { expression: "new Error().stack" }, (error, answer) => {
     if (!error) stack = String(answer.result.value);
     answered.resolve();

@@ -1,6 +1,6 @@
 import { writeSync } from "node:fs";
 import { inspect } from "node:util";
-import { atMost, deferred, type Deferred } from "../base/durations.js";
+import { atMost } from "../base/durations.js";
 import { aboutJob, type Level } from "../base/log.js";
 import type { CancelReason } from "../steps/item.js";
 import { Health } from "./health/state.js";
@@ -21,7 +21,7 @@ export class Monitor {
   readonly #timer = setInterval(() => this.#tick(), PING_MS);
   /** For how many intervals the last ping has had no answer, or -1 if it has one. */
   #silence = -1;
-  #answer?: Deferred<void>;
+  #answer?: PromiseWithResolvers<void>;
   /** The stuck handlers, and from when each one counts against the worker's health. */
   readonly #stuck = new Map<Lease, number>();
   #warnedAt = -Infinity;
@@ -72,7 +72,7 @@ export class Monitor {
     { runtimeEnd = Infinity, about = aboutJob(lease) },
   ): Promise<void> {
     let hasEnded = false;
-    const over = deferred();
+    const over = Promise.withResolvers<void>();
     const timer = setTimeout(over.resolve, this.plan.cancelGraceMs).unref();
     await Promise.race([over.promise, handled.then(() => (hasEnded = true))]);
     clearTimeout(timer);
@@ -102,7 +102,7 @@ export class Monitor {
   }
 
   async #responds(): Promise<boolean> {
-    const answer = (this.#answer ??= deferred());
+    const answer = (this.#answer ??= Promise.withResolvers());
     this.report({ type: "ping" });
     await atMost(PING_MS, answer.promise);
     return this.#answer !== answer;

@@ -1,4 +1,4 @@
-import { atMost, deferred } from "../base/durations.js";
+import { atMost } from "../base/durations.js";
 import type { QueueLeaseItem } from "../base/messages.js";
 import type { Plan } from "./loop-protocol.js";
 
@@ -73,7 +73,7 @@ export class Prefetch {
   halfStarted(): Promise<unknown> | undefined {
     const level = Math.max(this.plan.concurrency, Math.floor(this.#waiting.length / 2));
     if (!this.plan.hasProcesses || this.#waiting.length <= level) return undefined;
-    const low = (this.#low ??= { level, ...deferred() });
+    const low = (this.#low ??= { level, ...Promise.withResolvers<void>() });
     return atMost(GATHER_MS_MAX, low.promise);
   }
 

@@ -1,4 +1,4 @@
-import { atMost, deferred } from "../base/durations.js";
+import { atMost } from "../base/durations.js";
 import { aboutJob } from "../base/log.js";
 import type { CancelReason } from "../steps/item.js";
 import { limited, routeOf } from "../steps/retries.js";
@@ -131,7 +131,7 @@ export class Runs {
   }
 
   async #unlessHurried(wait: Promise<unknown> | undefined): Promise<void> {
-    const hurried = deferred();
+    const hurried = Promise.withResolvers<void>();
     this.#hurries.add(hurried.resolve);
     await Promise.race([wait, hurried.promise]);
     this.#hurries.delete(hurried.resolve);

@@ -1,5 +1,4 @@
 import { setImmediate } from "node:timers";
-import { deferred, type Deferred } from "../base/durations.js";
 import { aboutJob, type Warn } from "../base/log.js";
 import { checkOptions } from "../base/option-checks.js";
 import type { Carrier } from "../base/trace-context.js";
@@ -45,7 +44,7 @@ interface Held {
   key: number;
   partition: number;
   cancelled: boolean;
-  settled: Deferred<void>;
+  settled: PromiseWithResolvers<void>;
   execution?: Execution;
   failure?: Ending["failure"];
 }
@@ -200,7 +199,7 @@ export class Worker<T = unknown> {
           key,
           partition,
           cancelled: false,
-          settled: deferred(),
+          settled: Promise.withResolvers<void>(),
           execution: undefined,
           failure: undefined,
         };

@@ -102,8 +102,7 @@ for (const [name, work] of Object.entries({
 for (const [ending, end] of Object.entries({ returns: () => 1, fails: fail, rejects: refuse })) {
   test(`a step whose function loses a race and then ${ending} rejects the job`, async () => {
     const race = async (item) => {
-      let respond;
-      const response = new Promise((resolve) => (respond = resolve));
+      const { promise: response, resolve: respond } = Promise.withResolvers();
       const charge = async () => await item.once("card", () => response.then(end));
       await Promise.race([charge(), nextTurn()]);
       await item.once("invoice", () => 1);

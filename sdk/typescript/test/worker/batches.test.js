@@ -218,8 +218,8 @@ test("a lost lease aborts the signal of that item only", async (t) => {
 });
 
 test("a stuck call keeps its slot, its leases run out, and its jobs do not run beside it", async (t) => {
-  let deliverAgain, unstick;
-  const again = new Promise((resolve) => (deliverAgain = resolve));
+  let unstick;
+  const { promise: again, resolve: deliverAgain } = Promise.withResolvers();
   const node = scripted({ q: [["a", "b", "c", "d"].map((id) => ({ id })), again] });
   const calls = [];
   const handler = (items) => {

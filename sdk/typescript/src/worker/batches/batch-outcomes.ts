@@ -142,14 +142,7 @@ function warningOf({ lease, outcome, fate, error }: Entry): ItemOutcome["warning
 
 /** Keeps the order within each group, and orders the groups by their first values. */
 function groupBy<V>(values: V[], keyOf: (value: V) => unknown): V[][] {
-  const groups = new Map<unknown, V[]>();
-  for (const value of values) {
-    const key = keyOf(value);
-    const group = groups.get(key);
-    if (group) group.push(value);
-    else groups.set(key, [value]);
-  }
-  return [...groups.values()];
+  return [...Map.groupBy(values, keyOf).values()];
 }
 
 /** The errors of many retries do not fit into one request. */

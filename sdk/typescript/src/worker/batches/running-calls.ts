@@ -1,4 +1,4 @@
-import { atMost, deferred, type Deferred } from "../../base/durations.js";
+import { atMost } from "../../base/durations.js";
 import { aboutJob } from "../../base/log.js";
 import type { CancelReason } from "../../steps/item.js";
 import { groupKey, type Lease, type LeaseKeeper } from "../lease-extension.js";
@@ -25,10 +25,10 @@ interface Call {
   readonly batch: RunningBatch;
   readonly indexes: number[];
   /** Resolves when the handler has ended, or the main thread has skipped the call. */
-  readonly answered: Deferred<CallResult>;
-  readonly interrupted: Deferred<CancelReason | "revoked">;
+  readonly answered: PromiseWithResolvers<CallResult>;
+  readonly interrupted: PromiseWithResolvers<CancelReason | "revoked">;
   /** Resolves when the grace period of a stop has ended. */
-  readonly hurried: Deferred<void>;
+  readonly hurried: PromiseWithResolvers<void>;
   /** It ends the call at its limit, or warns if the call has no limit. */
   timer: NodeJS.Timeout;
   limit?: { ms: number; end: number };
@@ -64,9 +64,9 @@ export class RunningCalls {
       key,
       batch,
       indexes,
-      answered: deferred(),
-      interrupted: deferred(),
-      hurried: deferred(),
+      answered: Promise.withResolvers(),
+      interrupted: Promise.withResolvers(),
+      hurried: Promise.withResolvers(),
       timer,
     };
     this.#calls.set(key, (batch.call = call));

@@ -3,7 +3,7 @@ import { randomUUID } from "node:crypto";
 import type { Socket } from "node:net";
 import { fileURLToPath } from "node:url";
 import { maskFor } from "../../base/credentials.js";
-import { atMost, deferred } from "../../base/durations.js";
+import { atMost } from "../../base/durations.js";
 import { aboutJob, type Log } from "../../base/log.js";
 import { describe, withStackTrace } from "../../base/verdicts.js";
 import type { CancelReason } from "../../steps/item.js";
@@ -191,7 +191,7 @@ export class Child {
 
   async #killStuck({ start }: Job, reason: CancelReason): Promise<void> {
     this.#stuck = true;
-    const answered = deferred();
+    const answered = Promise.withResolvers<void>();
     this.#watchdog!.once("data", (data) => {
       this.#evidence.stack = data.toString().trimEnd();
       answered.resolve();

@@ -1,6 +1,5 @@
 import { setMaxListeners } from "node:events";
 import { setTimeout as sleep } from "node:timers/promises";
-import { deferred } from "../../base/durations.js";
 import type { RouteInfo } from "../../steps/retries.js";
 import { backoffMs } from "../../transport/connection.js";
 import { NOT_STARTED, type Ending, type Execution, type Executor } from "../handler-runner.js";
@@ -23,7 +22,7 @@ export class Pool implements Executor {
   /** Jobs wait here only while a process is being replaced. The worker's slots limit their number. */
   #waiting: Job[] = [];
   readonly #keepers: Promise<void>[];
-  readonly #ready = deferred<RouteInfo[]>();
+  readonly #ready = Promise.withResolvers<RouteInfo[]>();
   readonly #draining = new AbortController();
 
   /** `changed` is called when `missing` or `keepsFailing` changes. */
@@ -43,7 +42,7 @@ export class Pool implements Executor {
   }
 
   execute(start: Start): Execution {
-    const { promise: ended, resolve } = deferred<Ending>();
+    const { promise: ended, resolve } = Promise.withResolvers<Ending>();
     const job: Job = { start, resolve };
     const child = this.#idle.pop();
     if (child) child.run(job);

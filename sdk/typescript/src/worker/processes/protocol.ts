@@ -1,8 +1,7 @@
 // The messages between a worker and its child processes. They travel as JSON.
-import { types } from "node:util";
 import { QueratorError } from "../../base/errors.js";
 import type { StepRules } from "../../base/strictness.js";
-import { describe } from "../../base/verdicts.js";
+import { describe, isError } from "../../base/verdicts.js";
 import { Cancelled, type CancelReason } from "../../steps/item.js";
 import type { RouteInfo } from "../../steps/retries.js";
 import type { Ending, ExecutionSettings } from "../handler-runner.js";
@@ -59,7 +58,7 @@ export type PackedError = string | { fields: Record<string, unknown>; cause?: Pa
 /** Keeps an error's name, message, stack, causes and simple properties. Never throws. */
 export function packError(thrown: unknown, depth = 0): PackedError {
   try {
-    if (!(thrown instanceof Error || types.isNativeError(thrown))) return describe(thrown);
+    if (!isError(thrown)) return describe(thrown);
     const { name, message, stack, cause } = thrown;
     const isSimple = ([, value]: [string, unknown]) => ["string", "number", "boolean"].includes(typeof value);
     const fields: Record<string, unknown> = Object.fromEntries(
