@@ -296,7 +296,10 @@ export class Client {
     time: { delayMs?: number; at?: Date } = {},
   ): Promise<RescheduleResult> {
     checkOptions("the options of reschedule", time, { delayMs: true, at: true });
-    if (time instanceof Date) throw new TypeError("pass the time as { at: date }");
+    // These have no properties of their own, so they would be read as "now".
+    if (/^\[object (Date\]|Temporal\.)/.test(Object.prototype.toString.call(time))) {
+      throw new TypeError("pass the time as { at: date }");
+    }
     const when = writeTime(time);
     if (!when.delay && !when.enqueue_at) return runNow(this.#call, queue, ids);
     return moveJobs(this.#call, { queue_name: queue, ids, ...when });
