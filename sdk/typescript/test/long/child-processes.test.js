@@ -169,11 +169,17 @@ processTest("a module can leave a port to the parent", async ({ folder, log, ser
   assert.equal(inChildProcess(), false);
 });
 
-processTest("a module that Node cannot load is reported with the remedy", async ({ folder, log, serve }) => {
-  writeFileSync(`${folder}/handlers.tsx`, "export const handlers = String;");
-  serve({ processes: `${folder}/handlers.tsx` });
-  await until(() => log.find(/cannot start/).some(({ error }) => /ts-node\/register/.test(error.cause)));
-});
+for (const [file, text] of Object.entries({
+  "handlers.tsx": "export const handlers = String;",
+  "enum.mts": "enum Kind { Mail } export const handlers = String;",
+})) {
+  processTest(`a module that Node cannot load is reported with the remedy: ${file}`, async ({ folder, log, serve }) => {
+    writeFileSync(`${folder}/${file}`, text);
+    serve({ processes: `${folder}/${file}` });
+    await until(() => log.find(/cannot start/).length > 0);
+    assert.match(String(log.find(/cannot start/)[0].error.cause), /ts-node\/register/);
+  });
+}
 
 // This is what systemd does with KillMode=mixed.
 processTest("a job's program finishes if only the worker gets SIGTERM", async ({ folder, notes, add, result, t }) => {

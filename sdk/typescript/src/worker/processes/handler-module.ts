@@ -6,6 +6,8 @@ import { isHandler, Router, type JobHandlers, type Middleware } from "../handler
 import type { ChildSettings } from "./protocol.js";
 
 const TS_NODE = Symbol.for("ts-node.register.instance");
+/** Node itself only strips types, so it cannot load JSX or syntax such as `enum`. */
+const NEEDS_COMPILER = ["ERR_UNKNOWN_FILE_EXTENSION", "ERR_UNSUPPORTED_TYPESCRIPT_SYNTAX"];
 
 /** What the module in the option `processes` exports. */
 export interface HandlerModule {
@@ -40,7 +42,7 @@ async function load(url: string): Promise<unknown> {
   try {
     return await import(url);
   } catch (cause) {
-    if (codeOf(cause) !== "ERR_UNKNOWN_FILE_EXTENSION") throw cause;
+    if (!NEEDS_COMPILER.includes(codeOf(cause) ?? "")) throw cause;
     throw new TypeError(
       `a child process cannot load ${file}; name the compiled file in processes, or start the worker with ` +
         "'node --import tsx' or 'node --require ts-node/register', because children inherit those flags",
