@@ -4,9 +4,10 @@ import { readFileSync } from "node:fs";
 import { Agent, type AgentOptions, type RequestOptions } from "node:https";
 import { resolve } from "node:path";
 import type { Duplex } from "node:stream";
-import { createSecureContext, type SecureContext } from "node:tls";
+import { createSecureContext, getCACertificates, setDefaultCACertificates, type SecureContext } from "node:tls";
+import { isDeepStrictEqual } from "node:util";
 import { checkOptions, type OptionNames } from "../base/option-checks.js";
-import type { TlsOptions } from "./settings.js";
+import type { Settings, TlsOptions } from "./settings.js";
 
 const TLS_OPTIONS: OptionNames<TlsOptions> = { ca: true, cert: true, key: true };
 const UNUSABLE_FILES = "ERR_QUERATOR_CERT_FILES";
@@ -31,6 +32,19 @@ export function checkedTls(options: TlsOptions): TlsOptions {
   }
   secureContext(checked);
   return checked;
+}
+
+/**
+ * The CAs that this thread trusts by default, if the client relies on them. A new thread does not see those from
+ * `tls.setDefaultCACertificates` or `--use-system-ca`.
+ */
+export function defaultCas({ urls, tls }: Settings): string[] | undefined {
+  return !tls?.ca && urls.some((url) => new URL(url).protocol === "https:") ? getCACertificates() : undefined;
+}
+
+/** Trusts the CAs of another thread. An equal list is not set, because with `--use-openssl-ca` it is incomplete. */
+export function trustCas(cas: string[]): void {
+  if (!isDeepStrictEqual(cas, getCACertificates())) setDefaultCACertificates(cas);
 }
 
 /** An agent that reads the files for each new connection, so that renewed certificates need no restart. */

@@ -6,8 +6,9 @@ import type { Warn } from "../base/log.js";
 import { backoffMs, Connection } from "../transport/connection.js";
 import { directTransport, hasCustomDispatcher, type Transport } from "../transport/http.js";
 import type { Settings } from "../transport/settings.js";
+import { defaultCas } from "../transport/tls.js";
 import { BatchLoop } from "./batches/batch-loop.js";
-import type { Command, Plan, Report } from "./loop-protocol.js";
+import type { Command, Plan, Report, ThreadData } from "./loop-protocol.js";
 import { WorkLoop } from "./work-loop.js";
 
 export type Send = (command: Command) => void;
@@ -37,7 +38,8 @@ export async function launch(plan: Plan, report: (report: Report) => void, stopp
 }
 
 async function onThread(plan: Plan, report: (report: Report) => void): Promise<Send> {
-  const thread = new Thread(new URL("./loop-thread.js", import.meta.url), { workerData: plan, execArgv: [] });
+  const workerData: ThreadData = { plan, cas: defaultCas(plan.settings) };
+  const thread = new Thread(new URL("./loop-thread.js", import.meta.url), { workerData, execArgv: [] });
   thread.on("message", (reports: Report[]) => {
     for (const each of reports) {
       if (each.type === "ended") void thread.terminate();

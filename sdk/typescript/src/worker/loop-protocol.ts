@@ -33,6 +33,13 @@ export interface Plan {
   failureHandlers?: { queue: string; entry: FailureHandler }[];
 }
 
+/** What the work loop's thread is started with. */
+export interface ThreadData {
+  plan: Plan;
+  /** See `defaultCas`. */
+  cas: string[] | undefined;
+}
+
 export interface Result {
   verdict: Verdict;
   traceparent?: string;

@@ -6,7 +6,7 @@ import { tmpdir } from "node:os";
 import { after, test } from "node:test";
 import { Client } from "querator";
 import { Agent, getGlobalDispatcher, setGlobalDispatcher } from "undici";
-import { forward, listen, nodeTest, until } from "../support.js";
+import { forward, listen, nodeTest, root, runNode, until } from "../support.js";
 
 const folder = mkdtempSync(`${tmpdir()}/querator-tls-`);
 after(() => rmSync(folder, { recursive: true }));
@@ -59,6 +59,30 @@ nodeTest(
     await until(async () => (await client.produce(queue, 2)) && worker.counts.completed > 1);
   },
 );
+
+const ways = [{ name: "tls.setDefaultCACertificates", setUp: "setDefaultCACertificates([ca]);" }];
+// macOS and Windows keep the system's CAs in a store that a test must not change.
+if (process.platform === "linux") ways.push({ name: "--use-system-ca", flags: ["--use-system-ca"] });
+
+for (const { name, setUp = "", flags = [] } of ways) {
+  nodeTest(`the worker's thread trusts a CA from ${name}`, async ({ queue, t }) => {
+    t.mock.property(process, "env", { ...process.env, SSL_CERT_FILE: node.cert });
+    const { url } = await listen(t, forward, contents(node));
+    const text = `import { setDefaultCACertificates } from "node:tls";
+      import { Client, Worker } from "querator";
+      const ca = ${JSON.stringify(readFileSync(node.cert, "utf8"))};
+      ${setUp}
+      const client = new Client("${url}");
+      await client.produce("${queue}", 1);
+      const logger = { warn: (message) => console.log("outcome:", message) };
+      await new Worker("${queue}", () => console.log("outcome: handled"), { client, logger }).run();`;
+
+    const program = runNode(t, root, ...flags, "--input-type=module", "--eval", text);
+
+    assert.equal(await program.prints(/outcome: .*/), "outcome: handled");
+    await program.stops();
+  });
+}
 
 test("unusable tls options are refused when the client is made", () => {
   const refused = (tls, message, url = "https://localhost") => assert.throws(() => new Client(url, { tls }), message);
