@@ -12,9 +12,6 @@
   <name>Querator :: client</name>
 
   <properties>
-    <!-- The library runs on Java 17. Its tests use Java 25; JavaVersionsIT in tests/sdk runs it on the older ones. -->
-    <java.version>17</java.version>
-    <maven.compiler.testRelease>25</maven.compiler.testRelease>
     <!-- A library cannot choose the locale of its host. -->
     <errorprone.module.checks>-Xep:DefaultLocale:ERROR</errorprone.module.checks>
   </properties>
@@ -147,7 +144,7 @@
           <plugin>
             <groupId>org.apache.maven.plugins</groupId>
             <artifactId>maven-source-plugin</artifactId>
-            <version>3.4.0</version>
+            <version>3.5.0</version>
             <executions>
               <execution>
                 <goals>
@@ -175,7 +172,7 @@
           <plugin>
             <groupId>org.codehaus.mojo</groupId>
             <artifactId>flatten-maven-plugin</artifactId>
-            <version>1.8.0</version>
+            <version>1.10.2</version>
             <configuration>
               <flattenMode>oss</flattenMode>
               <outputDirectory>${project.build.directory}</outputDirectory>

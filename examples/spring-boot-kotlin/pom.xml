@@ -5,7 +5,7 @@
   <parent>
     <groupId>org.springframework.boot</groupId>
     <artifactId>spring-boot-starter-parent</artifactId>
-    <version>4.2.0</version>
+    <version>4.2.1</version>
     <relativePath/>
   </parent>
 
@@ -14,7 +14,9 @@
   <version>1</version>
 
   <properties>
-    <java.version>17</java.version>
+    <java.version>25</java.version>
+    <!-- Java 25 needs Kotlin 2.3 or newer. Spring Boot 3.5 and 4.0 select older versions. -->
+    <kotlin.version>2.4.21</kotlin.version>
   </properties>
 
   <dependencies>

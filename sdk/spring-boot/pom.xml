@@ -14,18 +14,16 @@
 
   <!-- Do not import Spring Boot's BOM. Maven downloads imports even if it does not build the module, as in ./querator. -->
   <properties>
-    <java.version>17</java.version>
-    <maven.compiler.testRelease>25</maven.compiler.testRelease>
     <!-- A library cannot choose the locale of its host. -->
     <errorprone.module.checks>-Xep:DefaultLocale:ERROR</errorprone.module.checks>
     <integration-test.processes>1</integration-test.processes>
-    <spring-boot.version>4.2.0</spring-boot.version>
+    <spring-boot.version>4.2.1</spring-boot.version>
     <spring-boot3.version>3.5.16</spring-boot3.version>
-    <spring.version>7.1.0</spring.version>
-    <micrometer.version>1.18.0</micrometer.version>
-    <micrometer-tracing.version>1.8.0</micrometer-tracing.version>
+    <spring.version>7.1.1</spring.version>
+    <micrometer.version>1.18.1</micrometer.version>
+    <micrometer-tracing.version>1.8.1</micrometer-tracing.version>
     <!-- A newer Jackson needs newer annotations than those which Spring Boot 3.5.13 manages. -->
-    <jackson.version>3.1.8</jackson.version>
+    <jackson.version>3.1.10</jackson.version>
   </properties>
 
   <dependencies>
@@ -143,13 +141,13 @@
         <dependency>
           <groupId>org.springframework.security</groupId>
           <artifactId>spring-security-core</artifactId>
-          <version>7.2.0</version>
+          <version>7.2.1</version>
           <scope>test</scope>
         </dependency>
         <dependency>
           <groupId>com.h2database</groupId>
           <artifactId>h2</artifactId>
-          <version>2.5.252</version>
+          <version>2.6.260</version>
           <scope>test</scope>
         </dependency>
         <dependency>
@@ -172,7 +170,7 @@
         <dependency>
           <groupId>org.hibernate.orm</groupId>
           <artifactId>hibernate-core</artifactId>
-          <version>7.4.17.Final</version>
+          <version>7.4.18.Final</version>
           <scope>test</scope>
         </dependency>
         <dependency>
@@ -197,7 +195,7 @@
           <plugin>
             <groupId>org.apache.maven.plugins</groupId>
             <artifactId>maven-source-plugin</artifactId>
-            <version>3.4.0</version>
+            <version>3.5.0</version>
             <executions>
               <execution>
                 <goals>
@@ -225,7 +223,7 @@
           <plugin>
             <groupId>org.codehaus.mojo</groupId>
             <artifactId>flatten-maven-plugin</artifactId>
-            <version>1.8.0</version>
+            <version>1.10.2</version>
             <configuration>
               <flattenMode>oss</flattenMode>
               <outputDirectory>${project.build.directory}</outputDirectory>

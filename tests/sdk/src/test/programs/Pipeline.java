@@ -10,7 +10,7 @@ import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.IntStream;
 
-/// Passes 200 numbers through two queues with one worker. It must compile with Java 17.
+/// Passes 200 numbers through two queues with one worker.
 class Pipeline {
   record Step(int number) {}
 

@@ -10,25 +10,21 @@ import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/// Values on Java 17, with Lombok's classes, and with the oldest and the newest libraries.
+/// Values with Lombok's classes, and with the oldest and the newest libraries.
 final class JavaValuesIT {
   @TempDir private Path directory;
 
   @Test
   void arriveOrAreRefusedWithEachJackson() throws Exception {
     String classes = directory + File.pathSeparator + Sdk.classPath();
-    run(
-        List.of(
-            Jdk.JAVA_17.home().resolve("bin/javac").toString(),
-            "-parameters",
-            "-d",
-            directory.toString()),
-        "target/lombok/*" + File.pathSeparator + classes,
-        "src/test/programs/Values.java");
+    List<String> javac = new ArrayList<>();
+    javac.add(Path.of(System.getProperty("java.home"), "bin", "javac").toString());
+    Nodes.JVM.forEach(option -> javac.add("-J" + option));
+    javac.addAll(List.of("-proc:full", "-parameters", "-d", directory.toString()));
+    run(javac, "target/lombok/*" + File.pathSeparator + classes, "src/test/programs/Values.java");
 
-    String oldest =
-        run(Jdk.JAVA_17.java(), "target/oldest/*" + File.pathSeparator + classes, "Values");
-    String newest = run(Jdk.JAVA_17.java(), classes, "Values");
+    String oldest = run(Nodes.java(), "target/oldest/*" + File.pathSeparator + classes, "Values");
+    String newest = run(Nodes.java(), classes, "Values");
 
     assertThat(oldest).contains("Jackson 3.1.", "target/oldest/protobuf-java.jar");
     assertThat(List.of(oldest, newest))

@@ -31,7 +31,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.api.parallel.Execution;
 import org.junit.jupiter.api.parallel.ExecutionMode;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /// The Spring Boot examples as packaged applications, built outside the checkout against the Maven
 /// repository of the packages.
@@ -46,7 +46,7 @@ final class SpringExamplesIT {
   /// installed.
   private static final String VERSION = "0.0.0-test-" + UUID.randomUUID();
 
-  private static final String NEWEST_BOOT = "4.2.0";
+  private static final String NEWEST_BOOT = "4.2.1";
   private static final String OLDEST_BOOT = "3.5.0";
 
   /// What the guide asks for before Boot 3.5.13.
@@ -101,24 +101,18 @@ final class SpringExamplesIT {
   }
 
   @ParameterizedTest
-  @CsvSource({
-    NEWEST_BOOT + ", JAVA_17",
-    NEWEST_BOOT + ", JAVA_25",
-    "4.0.0, JAVA_17",
-    "3.5.13, JAVA_25",
-    OLDEST_BOOT + ", JAVA_17"
-  })
+  @ValueSource(strings = {NEWEST_BOOT, "4.0.0", "3.5.13", OLDEST_BOOT})
   @Execution(ExecutionMode.SAME_THREAD)
-  void theSpringExampleRejectsABadAddressAndFinishesAMailWhenStopped(String boot, Jdk jdk)
+  void theSpringExampleRejectsABadAddressAndFinishesAMailWhenStopped(String boot)
       throws Exception {
     Path jar =
         build("spring-boot", boot, "plain", pom -> asTheGuideSays(boot, pom))
             .resolve("target/signup.jar");
-    File log = Nodes.logs().resolve("spring-" + boot + "-" + jdk + ".log").toFile();
+    File log = Nodes.logs().resolve("spring-" + boot + ".log").toFile();
     try (QueratorClient client = QueratorClient.to(node.uri())) {
       TestQueue queue = new TestQueue(client, List.of(node.uri()), Duration.ofMinutes(1), 1);
       TestQueue dead = queue.deadAfter(3);
-      List<String> command = new ArrayList<>(jdk.java());
+      List<String> command = new ArrayList<>(Nodes.java());
       command.addAll(
           List.of("-jar", jar.toString(), "--server.address=127.0.0.1", "--server.port=0"));
       command.addAll(List.of("--querator.url=" + node.uri(), "--querator.queue=" + queue.name()));
@@ -152,7 +146,7 @@ final class SpringExamplesIT {
   void theOldestBootNamesTheDependencyThatItLacks() throws Exception {
     Path copy = build("spring-boot-kotlin", OLDEST_BOOT, "bare", SpringExamplesIT::withoutJackson);
     List<String> command = new ArrayList<>(List.of("sh", "-c", "! \"$@\"", "sh"));
-    command.addAll(Jdk.JAVA_17.java());
+    command.addAll(Nodes.java());
     command.addAll(List.of("-jar", copy + "/target/shop.jar", "--querator.url=" + node.uri()));
 
     Script.run("spring-bare", Map.of(), command.toArray(String[]::new));
@@ -166,7 +160,7 @@ final class SpringExamplesIT {
   @Execution(ExecutionMode.SAME_THREAD)
   void theKotlinExampleRunsAJob() throws Exception {
     Path copy = build("spring-boot-kotlin", NEWEST_BOOT, "plain", pom -> pom);
-    List<String> command = new ArrayList<>(Jdk.JAVA_17.java());
+    List<String> command = new ArrayList<>(Nodes.java());
     command.addAll(List.of("-jar", copy + "/target/shop.jar", "--querator.url=" + node.uri()));
 
     Script.run("spring-kotlin", Map.of(), command.toArray(String[]::new));
@@ -185,8 +179,7 @@ final class SpringExamplesIT {
         : pom;
   }
 
-  /// Builds a copy of an example once, with Java 17 and against the repository, and runs the
-  /// example's own tests.
+  /// Builds a copy of an example once, against the repository, and runs the example's own tests.
   private static Path build(String example, String boot, String variant, UnaryOperator<String> edit)
       throws Exception {
     Path copy = directory.resolve(example + "-" + boot + "-" + variant);
@@ -216,7 +209,7 @@ final class SpringExamplesIT {
             "COPY",
             copy.toString(),
             "JAVA_HOME",
-            Jdk.JAVA_17.home().toString(),
+            System.getProperty("java.home"),
             "WEB_TEST",
             boot.startsWith("3.")
                 ? "org.springframework.boot.test.autoconfigure.web.servlet"

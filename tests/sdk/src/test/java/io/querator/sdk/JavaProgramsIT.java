@@ -26,13 +26,11 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.api.parallel.Execution;
 import org.junit.jupiter.api.parallel.ExecutionMode;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.EnumSource;
 
-/// Programs that use the Java client, compiled and run by each supported JDK. They run one at a
-/// time, because each starts a compiler.
+/// Programs that use the Java client, each in its own JVM. They run one at a time, because each
+/// starts a compiler.
 @Execution(ExecutionMode.SAME_THREAD)
-final class JavaVersionsIT {
+final class JavaProgramsIT {
   private static final Path PROGRAMS = Path.of("src/test/programs");
 
   @TempDir private static Path directory;
@@ -53,8 +51,8 @@ final class JavaVersionsIT {
     return Files.createTempFile(Nodes.logs(), name, ".log").toFile();
   }
 
-  private static Process start(Jdk jdk, File log, String... arguments) throws Exception {
-    List<String> command = new ArrayList<>(jdk.java());
+  private static Process start(File log, String... arguments) throws Exception {
+    List<String> command = new ArrayList<>(Nodes.java());
     command.addAll(List.of("-cp", Sdk.classPath()));
     command.addAll(List.of(arguments));
     return new ProcessBuilder(command).redirectErrorStream(true).redirectOutput(log).start();
@@ -69,16 +67,11 @@ final class JavaVersionsIT {
     }
   }
 
-  @Test
-  void theReadmeRunsOnJava17() throws Exception {
-    runReadme(Jdk.JAVA_17);
-  }
-
   /// A program whose handler ends only after its main thread has.
   static final class OnVirtualThreads {
     private OnVirtualThreads() {}
 
-    public static void main(String[] arguments) {
+    static void main(String[] arguments) {
       Thread main = Thread.currentThread();
       Worker.builder(QueratorClient.to(URI.create(arguments[0])), arguments[1])
           .threads(Thread.ofVirtual().factory())
@@ -101,7 +94,6 @@ final class JavaVersionsIT {
     // The last class path on a command line wins.
     Process program =
         start(
-            Jdk.JAVA_25,
             log("java-virtual"),
             "-cp",
             withoutJackson,
@@ -114,7 +106,7 @@ final class JavaVersionsIT {
   }
 
   @Test
-  void theGuideRunsOnJava17() throws Exception {
+  void theGuideRuns() throws Exception {
     String guide = Files.readString(Path.of("../../docs/guides/java.md"));
     String program = guide.split("```java\n", -1)[1].split("```", -1)[0];
     Path source =
@@ -123,20 +115,14 @@ final class JavaVersionsIT {
             program.replace("http://localhost:2319", node.uri().toString()));
     File log = log("java-guide");
 
-    int status = awaitEnd(start(Jdk.JAVA_17, log, source.toString()));
+    int status = awaitEnd(start(log, source.toString()));
 
     assertThat(log).content().contains("Invoice[cents=1700]");
     assertThat(status).isZero();
   }
 
-  @Tag("long")
-  @ParameterizedTest
-  @EnumSource(names = {"JAVA_21", "JAVA_25"})
-  void theReadmeRunsOnNewerVersions(Jdk jdk) throws Exception {
-    runReadme(jdk);
-  }
-
-  private static void runReadme(Jdk jdk) throws Exception {
+  @Test
+  void theReadmeRuns() throws Exception {
     TestQueue queue = queue(Duration.ofMinutes(1));
     TestQueue dead = queue.deadAfter(3);
     queue.produce("other", "{\"order\": 17}");
@@ -150,7 +136,7 @@ final class JavaVersionsIT {
                 .replace("email-queue", queue.name()));
     File log = log("java-readme");
 
-    Process mails = start(jdk, log, source.toString());
+    Process mails = start(log, source.toString());
     try {
       await().untilAsserted(() -> assertThat(log).content().contains("mail to ada@example.com"));
     } finally {
@@ -165,18 +151,16 @@ final class JavaVersionsIT {
   }
 
   @Tag("long")
-  @ParameterizedTest
-  @EnumSource
-  void aWorkerDrainsSeveralQueuesAtAHostWithAnUnderscore(Jdk jdk) throws Exception {
+  @Test
+  void aWorkerDrainsSeveralQueuesAtAHostWithAnUnderscore() throws Exception {
     TestQueue first = queue(Duration.ofMinutes(1));
     TestQueue second = queue(Duration.ofMinutes(1));
     TestQueue dead = first.deadAfter(3);
-    Path hosts = Files.writeString(directory.resolve("hosts-" + jdk), "127.0.0.1 queue_node\n");
+    Path hosts = Files.writeString(directory.resolve("hosts"), "127.0.0.1 queue_node\n");
     File log = log("java-pipeline");
 
     Process pipeline =
         start(
-            jdk,
             log,
             "-Djdk.net.hosts.file=" + hosts,
             PROGRAMS.resolve("Pipeline.java").toString(),
@@ -201,9 +185,7 @@ final class JavaVersionsIT {
     List<Integer> statuses = new ArrayList<>();
 
     while (statuses.size() < 3 && !statuses.contains(0)) {
-      statuses.add(
-          awaitEnd(
-              start(Jdk.JAVA_17, log("java-crash"), source, node.uri().toString(), queue.name())));
+      statuses.add(awaitEnd(start(log("java-crash"), source, node.uri().toString(), queue.name())));
     }
 
     assertThat(statuses).containsExactly(9, 9, 0);
