@@ -156,11 +156,11 @@ final class Dispatcher implements AutoCloseable {
     acquirePermit(deadline);
     try {
       URI uri = endpoints.next().at("/health");
-      Attempt<String> attempt = transport.health(uri, deadline.remaining());
-      if (attempt instanceof Failure<String> failure) {
-        throw new QueratorException(failure.answer(), Outcome.NOT_EXECUTED, failure.cause());
-      }
-      return ((Success<String>) attempt).answer();
+      return switch (transport.health(uri, deadline.remaining())) {
+        case Success<String> success -> success.answer();
+        case Failure<String> failure ->
+            throw new QueratorException(failure.answer(), Outcome.NOT_EXECUTED, failure.cause());
+      };
     } finally {
       permits.release();
     }

@@ -10,7 +10,7 @@ public final class Nearest {
 
   /// Returns the candidate that is most similar to `text`, or empty if none is similar enough.
   public static Optional<String> to(String text, Collection<String> candidates) {
-    int tolerated = Math.min(5, Math.max(1, text.length() / 3));
+    int tolerated = Math.clamp(text.length() / 3, 1, 5);
     return candidates.stream()
         .min(Comparator.comparingInt(candidate -> distance(text, candidate)))
         .filter(candidate -> distance(text, candidate) <= tolerated);

@@ -161,6 +161,6 @@ record Connector(
   }
 
   private int timeoutMillis() {
-    return (int) Math.max(1, Math.min(timeout.toMillis(), Integer.MAX_VALUE));
+    return Math.clamp(timeout.toMillis(), 1, Integer.MAX_VALUE);
   }
 }

@@ -123,5 +123,7 @@ public final class HttpSender implements AutoCloseable {
     closed = true;
     inFlight.forEach(Exchange::cancel);
     sockets.close();
+    // Unlike close(), shutdownNow() does not block.
+    proxied.values().forEach(sender -> sender.ifPresent(jdk -> jdk.http().shutdownNow()));
   }
 }

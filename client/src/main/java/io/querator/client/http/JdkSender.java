@@ -8,20 +8,18 @@ import java.net.http.HttpConnectTimeoutException;
 import java.net.http.HttpRequest;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
-import java.util.concurrent.Executors;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 
 /// Sends requests through `java.net.http`. Thread-safe.
 record JdkSender(HttpClient http) {
-  /// Creates a client that uses the default proxy selector of the JVM. Java 17 cannot close it: its
-  /// daemon threads end when it is garbage-collected.
+  /// Creates a client that uses the default proxy selector of the JVM. The caller must shut it
+  /// down.
   static JdkSender proxied(Connector settings) {
     HttpClient.Builder builder =
         HttpClient.newBuilder()
             .version(HttpClient.Version.HTTP_1_1)
-            .connectTimeout(settings.timeout())
-            .executor(Executors.newCachedThreadPool(task -> Threads.daemon("querator-http", task)));
+            .connectTimeout(settings.timeout());
     if (settings.tls() != null) {
       builder.sslContext(settings.tls());
     }

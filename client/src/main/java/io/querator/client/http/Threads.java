@@ -4,10 +4,12 @@ package io.querator.client.http;
 public final class Threads {
   private Threads() {}
 
-  /// Java 17 has no `Thread.isVirtual()`.
+  /// Remains because earlier versions have published it.
+  ///
+  /// @deprecated use [Thread#isVirtual()]
+  @Deprecated
   public static boolean isVirtual(Thread thread) {
-    String type = thread.getClass().getName();
-    return type.startsWith("java.lang.") && type.endsWith("VirtualThread");
+    return thread.isVirtual();
   }
 
   /// Returns an unstarted daemon thread. It inherits no thread-local values, because it outlives

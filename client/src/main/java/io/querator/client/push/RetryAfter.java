@@ -50,8 +50,7 @@ final class RetryAfter {
         .splitAsStream(response.header("retry-after"))
         .flatMap(value -> seconds(value, serverNow).stream())
         .max(Comparator.naturalOrder())
-        .map(seconds ->
-            Duration.ofSeconds(Math.max(1, Math.min(seconds, Limits.DELAY_MAX.toSeconds()))))
+        .map(seconds -> Duration.ofSeconds(Math.clamp(seconds, 1, Limits.DELAY_MAX.toSeconds())))
         .orElse(null);
   }
 

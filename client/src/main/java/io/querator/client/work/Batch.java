@@ -27,7 +27,7 @@ record Batch(List<Held> items, Duration timeout) {
     }
     long leftNanos = endsAt - now;
     return new Batch(
-        items, Duration.ofNanos(Ranges.clamp(leftNanos / 3, TIMEOUT_MIN_NANOS, TIMEOUT_MAX_NANOS)));
+        items, Duration.ofNanos(Math.clamp(leftNanos / 3, TIMEOUT_MIN_NANOS, TIMEOUT_MAX_NANOS)));
   }
 
   /// How many items with this kind of ending fit into one call.

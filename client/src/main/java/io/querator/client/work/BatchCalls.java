@@ -68,27 +68,31 @@ final class BatchCalls {
   }
 
   void ended(BatchCall call, BatchCall.Result result) {
-    if (result instanceof BatchCall.Undecodable undecodable) {
-      undecodable.failures().forEach(BatchCalls::decide);
-      pending.push(call.items());
-    } else if (result instanceof BatchCall.Returned returned) {
-      calls++;
-      for (Held held : call.items()) {
-        held.trace = returned.trace();
-        BatchCall.Failure mark = returned.marks().isEmpty() ? null : returned.marks().get(held);
-        decide(
-            held,
-            mark == null ? Ending.COMPLETED : mark.ending(),
-            mark == null ? null : mark.error());
+    switch (result) {
+      case BatchCall.Undecodable undecodable -> {
+        undecodable.failures().forEach(BatchCalls::decide);
+        pending.push(call.items());
       }
-    } else if (result instanceof BatchCall.Thrown thrown) {
-      calls++;
-      call.items().forEach(held -> held.trace = thrown.trace());
-      Throwable error = thrown.failure().error();
-      if (error instanceof RetryLater || error instanceof GiveBack) {
-        items.forEach(held -> decide(held, thrown.failure()));
-      } else {
-        failed(call, thrown.failure().ending(), error);
+      case BatchCall.Returned returned -> {
+        calls++;
+        for (Held held : call.items()) {
+          held.trace = returned.trace();
+          BatchCall.Failure mark = returned.marks().isEmpty() ? null : returned.marks().get(held);
+          decide(
+              held,
+              mark == null ? Ending.COMPLETED : mark.ending(),
+              mark == null ? null : mark.error());
+        }
+      }
+      case BatchCall.Thrown thrown -> {
+        calls++;
+        call.items().forEach(held -> held.trace = thrown.trace());
+        Throwable error = thrown.failure().error();
+        if (error instanceof RetryLater || error instanceof GiveBack) {
+          items.forEach(held -> decide(held, thrown.failure()));
+        } else {
+          failed(call, thrown.failure().ending(), error);
+        }
       }
     }
   }

@@ -28,9 +28,7 @@ public interface Handler<T> {
       if (item.attempts() > attempts) {
         // The last attempt has crashed its worker, or has run too long.
         String cause =
-            item.failures().isEmpty()
-                ? item.error()
-                : item.failures().get(item.failures().size() - 1).getError();
+            item.failures().isEmpty() ? item.error() : item.failures().getLast().getError();
         throw new Reject(
             "all "
                 + attempts

@@ -1,6 +1,5 @@
 package io.querator.client.work;
 
-import io.querator.client.http.Threads;
 import java.lang.ref.WeakReference;
 import java.util.ArrayList;
 import java.util.List;
@@ -61,7 +60,7 @@ final class RunningStep {
   /// Whether the current thread was created for a single task. A pool's thread may have been
   /// created by one step, and then work for any code.
   static boolean isThreadOfOneTask() {
-    return Threads.isVirtual(Thread.currentThread())
+    return Thread.currentThread().isVirtual()
         && StackWalker.getInstance()
             .walk(frames ->
                 frames.noneMatch(

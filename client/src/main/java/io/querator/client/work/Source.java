@@ -82,7 +82,7 @@ final class Source {
       // The call was cut off while it waited, for example by a proxy with a short timeout.
       shortened =
           Duration.ofNanos(
-              Ranges.clamp(waitedNanos / 2, Polls.SHORT.toNanos(), settings.timeout().toNanos()));
+              Math.clamp(waitedNanos / 2, Polls.SHORT.toNanos(), settings.timeout().toNanos()));
       shortenedUntil = mailbox.after(CUT_REMEMBERED);
     }
   }

@@ -203,7 +203,7 @@ final class Telemetry {
     List<Context> handlers = new ArrayList<>();
     for (Held held : batch.items()) {
       // The items of one call of a batch handler follow each other, and share its span.
-      if (handlers.isEmpty() || held.trace != handlers.get(handlers.size() - 1)) {
+      if (handlers.isEmpty() || held.trace != handlers.getLast()) {
         handlers.add(held.trace);
       }
     }

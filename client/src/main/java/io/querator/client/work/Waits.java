@@ -146,7 +146,7 @@ record Waits(Attempt attempt, Records records, StepErrors errors, Steps steps) {
   /// A wait that is longer than a node allows is repeated when the job is delivered again.
   private void suspend(String what, List<String> until, Instant deadline) {
     Duration left = Duration.between(attempt.store.now(), deadline);
-    long millis = Ranges.clamp(left.plusNanos(999_999).toMillis(), 1, Limits.DELAY_MAX.toMillis());
+    long millis = Math.clamp(left.plusNanos(999_999).toMillis(), 1, Limits.DELAY_MAX.toMillis());
     attempt.suspend(
         what,
         List.of(),

@@ -114,7 +114,7 @@ public final class Worker implements AutoCloseable {
     Thread thread = threads.newThread(this::runLoop);
     thread.start();
     // A virtual thread is always a daemon.
-    if (Threads.isVirtual(thread)) {
+    if (thread.isVirtual()) {
       keepJvmAlive(() -> {
         try {
           thread.join();

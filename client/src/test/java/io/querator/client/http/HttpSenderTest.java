@@ -195,12 +195,13 @@ final class HttpSenderTest {
   }
 
   @Test
-  void usesTheProxyOfTheJvm() throws Exception {
+  void usesTheProxyOfTheJvmAndClosesTheConnectionToIt() throws Exception {
     ProxySelector before = ProxySelector.getDefault();
     ProxySelector.setDefault(
         ProxySelector.of(new InetSocketAddress("127.0.0.1", server.uri().getPort())));
+    HttpSender proxied = new HttpSender(LONG, null, null);
     try (RawServer target = new RawServer();
-        HttpSender proxied = new HttpSender(LONG, null, null)) {
+        proxied) {
       Request request = Request.to(target.uri(), Map.of(), null, 10);
       Future<Response> response = callers.submit(() -> proxied.send(request, exchange));
 
@@ -209,6 +210,12 @@ final class HttpSenderTest {
       assertThat(proxy.head()).startsWith("GET " + target.uri() + "/ HTTP/1.1");
       proxy.write(OK);
       assertThat(text(response)).isEqualTo("ok");
+
+      proxied.close();
+
+      // The JDK itself would close the idle connection after 30 seconds.
+      proxy.socket().setSoTimeout(20_000);
+      assertThat(proxy.socket().getInputStream().read()).isEqualTo(-1);
     } finally {
       ProxySelector.setDefault(before);
     }
