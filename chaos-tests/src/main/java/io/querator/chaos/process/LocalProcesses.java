@@ -17,7 +17,11 @@ import java.util.function.Consumer;
 /// Real processes on this machine. No node outlives this object or this JVM.
 public final class LocalProcesses implements Processes {
   private static final String CLOCK = "clock";
-  private static final List<String> JVM = List.of("-XX:TieredStopAtLevel=1", "-XX:+UseSerialGC");
+  private static final List<String> JVM =
+      List.of(
+          "-XX:TieredStopAtLevel=1",
+          "-XX:+UseSerialGC",
+          "-Djava.io.tmpdir=" + System.getProperty("java.io.tmpdir"));
 
   private final Path directory;
   private final CleanUp cleanUp;

@@ -39,7 +39,7 @@ final class InstalledIT {
     try (LocalNode node = LocalNode.start(Nodes.server(directory))) {
       Script.run(
           "check-install-" + language,
-          Map.of("QUERATOR_URL", node.uri().toString()),
+          Nodes.withJava(Map.of("QUERATOR_URL", node.uri().toString())),
           "../../sdk/check-install",
           language);
     }

@@ -16,7 +16,9 @@ import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -28,8 +30,13 @@ import org.junit.jupiter.api.extension.support.TypeBasedParameterResolver;
 final class Nodes implements AutoCloseable {
   static final Path JAR = Path.of("../../node/target/querator.jar").toAbsolutePath().normalize();
   static final List<String> NAMES = List.of("n1", "n2", "n3");
+
+  /// A JVM ignores `TMPDIR`, so each one that a test starts needs this option.
+  private static final String TEMPORARY =
+      "-Djava.io.tmpdir=" + System.getProperty("java.io.tmpdir");
+
   static final List<String> JVM =
-      List.of("-Xmx256m", "-XX:TieredStopAtLevel=1", "-XX:+UseSerialGC");
+      List.of("-Xmx256m", "-XX:TieredStopAtLevel=1", "-XX:+UseSerialGC", TEMPORARY);
 
   private final Collector collector = new Collector();
   private final Cluster cluster;
@@ -78,6 +85,15 @@ final class Nodes implements AutoCloseable {
     String java = Path.of(System.getProperty("java.home"), "bin", "java").toString();
     return Stream.concat(Stream.of(java, "--sun-misc-unsafe-memory-access=allow"), JVM.stream())
         .toList();
+  }
+
+  /// Adds the variables for a script that runs `java` or `mvn` itself.
+  static Map<String, String> withJava(Map<String, String> variables) {
+    Map<String, String> environment = new HashMap<>(variables);
+    environment.put("JAVA_HOME", System.getProperty("java.home"));
+    environment.put(
+        "JDK_JAVA_OPTIONS", "-XX:TieredStopAtLevel=1 -XX:+UseSerialGC \"" + TEMPORARY + "\"");
+    return environment;
   }
 
   /// Writes a program that starts a node, as an installed `querator` does.

@@ -186,14 +186,12 @@ final class OutboxExamplesIT {
     Map<String, String> environment = new HashMap<>();
     environment.put("COPY", copy.toString());
     environment.put("ROOT", Path.of("../..").toAbsolutePath().toString());
-    environment.put("JAVA_HOME", System.getProperty("java.home"));
-    environment.put("JDK_JAVA_OPTIONS", "-XX:TieredStopAtLevel=1 -XX:+UseSerialGC");
     environment.put("PGHOST", "127.0.0.1");
     environment.put("PGPORT", Integer.toString(postgres.port()));
     environment.put("PGDATABASE", EmbeddedPostgres.DATABASE);
     environment.put("PGUSER", "shop");
     environment.put("PGPASSWORD", "secret");
-    return environment;
+    return Nodes.withJava(environment);
   }
 
   private static List<StorageItem> jobs() {

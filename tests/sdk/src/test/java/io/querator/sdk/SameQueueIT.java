@@ -144,7 +144,8 @@ final class SameQueueIT {
       String jar = Files.readAllLines(directory.resolve("jar")).getLast();
       Files.writeString(
           program,
-          "#!/bin/sh\nexec %s -jar '%s' \"$@\"\n".formatted(String.join(" ", Nodes.java()), jar));
+          "#!/bin/sh\nexec '%s' -jar '%s' \"$@\"\n"
+              .formatted(String.join("' '", Nodes.java()), jar));
       assertThat(program.toFile().setExecutable(true)).isTrue();
       released = LocalNode.start(program.toString());
     }

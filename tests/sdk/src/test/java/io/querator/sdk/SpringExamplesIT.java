@@ -73,13 +73,7 @@ final class SpringExamplesIT {
   static void buildTheRepository() throws Exception {
     Script.run(
         "spring-repository",
-        Map.of(
-            "COPY",
-            directory.toString(),
-            "JAVA_HOME",
-            System.getProperty("java.home"),
-            "VERSION",
-            VERSION),
+        Nodes.withJava(Map.of("COPY", directory.toString(), "VERSION", VERSION)),
         "sh",
         "-ec",
         """
@@ -103,8 +97,7 @@ final class SpringExamplesIT {
   @ParameterizedTest
   @ValueSource(strings = {NEWEST_BOOT, "4.0.0", "3.5.13", OLDEST_BOOT})
   @Execution(ExecutionMode.SAME_THREAD)
-  void theSpringExampleRejectsABadAddressAndFinishesAMailWhenStopped(String boot)
-      throws Exception {
+  void theSpringExampleRejectsABadAddressAndFinishesAMailWhenStopped(String boot) throws Exception {
     Path jar =
         build("spring-boot", boot, "plain", pom -> asTheGuideSays(boot, pom))
             .resolve("target/signup.jar");
@@ -203,21 +196,18 @@ final class SpringExamplesIT {
             .replace("<build>", repositories + "<build>"));
     Script.run(
         copy.getFileName().toString(),
-        Map.of(
-            "SOURCE",
-            source.toString(),
-            "COPY",
-            copy.toString(),
-            "JAVA_HOME",
-            System.getProperty("java.home"),
-            "WEB_TEST",
-            boot.startsWith("3.")
-                ? "org.springframework.boot.test.autoconfigure.web.servlet"
-                : "org.springframework.boot.webmvc.test.autoconfigure",
-            "JAVA_TOOL_OPTIONS",
-            "-XX:TieredStopAtLevel=1 -Djava.io.tmpdir=" + System.getProperty("java.io.tmpdir"),
-            "QUERATOR_COMMAND",
-            Nodes.server(copy)),
+        Nodes.withJava(
+            Map.of(
+                "SOURCE",
+                source.toString(),
+                "COPY",
+                copy.toString(),
+                "WEB_TEST",
+                boot.startsWith("3.")
+                    ? "org.springframework.boot.test.autoconfigure.web.servlet"
+                    : "org.springframework.boot.webmvc.test.autoconfigure",
+                "QUERATOR_COMMAND",
+                Nodes.server(copy))),
         "sh",
         "-ec",
         """

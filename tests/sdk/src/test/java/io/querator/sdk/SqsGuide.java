@@ -168,8 +168,6 @@ record SqsGuide(String name, Path directory, URI endpoint, Map<String, String> c
     environment.put("VENV", directory.resolve("venv").toString());
     environment.put("PYTHONUNBUFFERED", "1");
     environment.put("PYTHONUTF8", "1");
-    environment.put("JAVA_HOME", System.getProperty("java.home"));
-    environment.put("JDK_JAVA_OPTIONS", "-XX:TieredStopAtLevel=1 -XX:+UseSerialGC");
-    return environment;
+    return Nodes.withJava(environment);
   }
 }

@@ -5,6 +5,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.querator.client.work.LocalNode;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.io.TempDir;
@@ -24,15 +26,11 @@ final class WorkflowExamplesIT {
   void printsTheResult(String file, String printed, @TempDir Path folder) throws Exception {
     Path output = folder.resolve("output");
     try (LocalNode server = LocalNode.start(Nodes.server(folder))) {
+      List<String> command = new ArrayList<>(Nodes.java());
+      command.addAll(List.of("-cp", System.getProperty("java.class.path")));
+      command.add(Path.of("../../examples/workflows", file).toString());
       ProcessBuilder builder =
-          new ProcessBuilder(
-                  Path.of(System.getProperty("java.home"), "bin", "java").toString(),
-                  "-XX:TieredStopAtLevel=1",
-                  "-cp",
-                  System.getProperty("java.class.path"),
-                  Path.of("../../examples/workflows").resolve(file).toString())
-              .redirectErrorStream(true)
-              .redirectOutput(output.toFile());
+          new ProcessBuilder(command).redirectErrorStream(true).redirectOutput(output.toFile());
       builder.environment().put("QUERATOR_URL", server.uri().toString());
       Process program = builder.start();
       try {
