@@ -58,17 +58,18 @@
     <project.build.outputTimestamp>2026-01-01T00:00:00Z</project.build.outputTimestamp>
     <java.version>25</java.version>
 
-    <classgraph.version>4.8.200</classgraph.version>
+    <!-- Atomix needs these major versions of ClassGraph and Kryo. -->
+    <classgraph.version>4.8.202</classgraph.version>
+    <kryo.version>4.0.3</kryo.version>
     <commons-lang3.version>3.22.0</commons-lang3.version>
     <guava.version>33.8.0-jre</guava.version>
-    <kryo.version>4.0.3</kryo.version>
     <typesafe-config.version>1.4.10</typesafe-config.version>
-    <amqp-client.version>5.37.1</amqp-client.version>
-    <archunit.version>1.5.0</archunit.version>
+    <amqp-client.version>5.39.0</amqp-client.version>
+    <archunit.version>1.5.1</archunit.version>
     <assertj.version>3.27.7</assertj.version>
     <atomix.version>3.1.12</atomix.version>
-    <aws-sdk.version>2.59.7</aws-sdk.version>
-    <awaitility.version>4.3.0</awaitility.version>
+    <aws-sdk.version>2.61.10</aws-sdk.version>
+    <awaitility.version>4.4.1</awaitility.version>
     <commons-codec.version>1.23.0</commons-codec.version>
     <commons-compress.version>1.28.0</commons-compress.version>
     <commons-io.version>2.22.0</commons-io.version>
@@ -88,9 +89,9 @@
       -->-Xep:UnusedVariable:ERROR -Xep:WaitNotInLoop:ERROR</errorprone.checks>
     <!-- Further checks of one module. -->
     <errorprone.module.checks/>
-    <errorprone.version>2.50.0</errorprone.version>
-    <helidon.version>4.5.0</helidon.version>
-    <fastcsv.version>4.4.0</fastcsv.version>
+    <errorprone.version>2.54.0</errorprone.version>
+    <helidon.version>4.5.5</helidon.version>
+    <fastcsv.version>4.4.1</fastcsv.version>
     <hdrhistogram.version>2.2.2</hdrhistogram.version>
     <hikari.version>7.1.0</hikari.version>
     <httpclient.version>5.7</httpclient.version>
@@ -99,34 +100,34 @@
     <jackson2.version>2.23.1</jackson2.version>
     <jmh.version>1.37</jmh.version>
     <jobrunr.version>8.3.1</jobrunr.version>
-    <jspecify.version>1.0.0</jspecify.version>
+    <jspecify.version>1.0.1</jspecify.version>
     <junit.version>6.1.3</junit.version>
-    <lit-html.version>3.2.1</lit-html.version>
+    <lit-html.version>3.3.2</lit-html.version>
     <logback.version>1.6.10</logback.version>
     <mariadb-client.version>4.0.0</mariadb-client.version>
     <mariadb-server.version>11.4.5</mariadb-server.version>
-    <micrometer.version>1.17.4</micrometer.version>
+    <micrometer.version>1.18.1</micrometer.version>
     <mongo-java-server.version>1.47.0</mongo-java-server.version>
-    <mongodb.version>5.15.0</mongodb.version>
+    <mongodb.version>5.17.0</mongodb.version>
     <mysql-server.version>1.0.2</mysql-server.version>
-    <nullaway.version>0.14.3</nullaway.version>
+    <nullaway.version>0.14.4</nullaway.version>
     <opentelemetry.version>1.69.1</opentelemetry.version>
     <picocli.version>4.7.7</picocli.version>
     <opentelemetry-proto.version>1.11.0-alpha</opentelemetry-proto.version>
     <postgresql.version>42.7.15</postgresql.version>
     <!-- The version that Micrometer uses. -->
-    <prometheus.version>1.7.0</prometheus.version>
-    <protobuf.version>4.36.2</protobuf.version>
+    <prometheus.version>1.10.0</prometheus.version>
+    <protobuf.version>4.37.1</protobuf.version>
     <!-- The client needs a protobuf-java that is at least as new as its protoc, so do not raise this version. An older
          protoc generates other public classes. -->
     <protoc.version>4.32.1</protoc.version>
     <slf4j.version>2.0.20</slf4j.version>
     <snakeyaml-engine.version>3.2</snakeyaml-engine.version>
-    <testcontainers.version>1.21.4</testcontainers.version>
-    <playwright.version>1.64.0</playwright.version>
-    <axe.version>4.10.1</axe.version>
+    <testcontainers.version>2.0.5</testcontainers.version>
+    <playwright.version>1.66.1</playwright.version>
+    <axe.version>4.11.3</axe.version>
     <uplot.version>1.6.30</uplot.version>
-    <wire.version>5.4.0</wire.version>
+    <wire.version>7.2.2</wire.version>
     <xz.version>1.13</xz.version>
 
     <test.jvm.arguments>
@@ -534,32 +535,32 @@
         <plugin>
           <groupId>org.apache.maven.plugins</groupId>
           <artifactId>maven-resources-plugin</artifactId>
-          <version>3.3.1</version>
+          <version>3.5.0</version>
         </plugin>
         <plugin>
           <groupId>org.apache.maven.plugins</groupId>
           <artifactId>maven-jar-plugin</artifactId>
-          <version>3.4.2</version>
+          <version>3.5.1</version>
         </plugin>
         <plugin>
           <groupId>org.apache.maven.plugins</groupId>
           <artifactId>maven-install-plugin</artifactId>
-          <version>3.1.4</version>
+          <version>3.2.0</version>
         </plugin>
         <plugin>
           <groupId>org.apache.maven.plugins</groupId>
           <artifactId>maven-deploy-plugin</artifactId>
-          <version>3.1.4</version>
+          <version>3.2.0</version>
         </plugin>
         <plugin>
           <groupId>org.apache.maven.plugins</groupId>
           <artifactId>maven-site-plugin</artifactId>
-          <version>3.21.0</version>
+          <version>3.22.0</version>
         </plugin>
         <plugin>
           <groupId>org.apache.maven.plugins</groupId>
           <artifactId>maven-dependency-plugin</artifactId>
-          <version>3.8.1</version>
+          <version>3.11.0</version>
           <!-- Copies the libraries to target/lib, where the manifests of the runnable jars expect them. -->
           <executions>
             <execution>
@@ -578,17 +579,17 @@
         <plugin>
           <groupId>org.apache.maven.plugins</groupId>
           <artifactId>maven-antrun-plugin</artifactId>
-          <version>3.1.0</version>
+          <version>3.2.0</version>
         </plugin>
         <plugin>
           <groupId>io.github.ascopes</groupId>
           <artifactId>protobuf-maven-plugin</artifactId>
-          <version>3.10.2</version>
+          <version>5.1.14</version>
         </plugin>
         <plugin>
           <groupId>org.apache.maven.plugins</groupId>
           <artifactId>maven-compiler-plugin</artifactId>
-          <version>3.15.0</version>
+          <version>3.16.0</version>
           <configuration>
             <release>${java.version}</release>
             <parameters>true</parameters>
@@ -597,7 +598,7 @@
         <plugin>
           <groupId>org.apache.maven.plugins</groupId>
           <artifactId>maven-surefire-plugin</artifactId>
-          <version>3.6.1</version>
+          <version>3.7.0</version>
           <configuration>
             <!-- The default pattern would also select TestPostgresIT as a unit test. -->
             <includes>
@@ -615,7 +616,7 @@
         <plugin>
           <groupId>org.apache.maven.plugins</groupId>
           <artifactId>maven-failsafe-plugin</artifactId>
-          <version>3.6.1</version>
+          <version>3.7.0</version>
           <configuration>
             <forkCount>${integration-test.processes}</forkCount>
             <groups>${integration-test.tags}</groups>
@@ -639,7 +640,7 @@
       <plugin>
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-enforcer-plugin</artifactId>
-        <version>3.7.0</version>
+        <version>3.8.0</version>
         <executions>
           <execution>
             <goals>
@@ -838,7 +839,7 @@
           <plugin>
             <groupId>com.diffplug.spotless</groupId>
             <artifactId>spotless-maven-plugin</artifactId>
-            <version>3.11.0</version>
+            <version>3.12.0</version>
             <configuration>
               <java>
                 <includes>

@@ -87,7 +87,7 @@
         </dependency>
         <dependency>
           <groupId>org.testcontainers</groupId>
-          <artifactId>postgresql</artifactId>
+          <artifactId>testcontainers-postgresql</artifactId>
           <scope>test</scope>
         </dependency>
         <dependency>

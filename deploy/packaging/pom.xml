@@ -30,7 +30,7 @@
     <!-- For the test databases of tests/fixtures. -->
     <dependency>
       <groupId>org.testcontainers</groupId>
-      <artifactId>postgresql</artifactId>
+      <artifactId>testcontainers-postgresql</artifactId>
       <scope>test</scope>
     </dependency>
     <!-- Only for the order: those tests bound how long things take, and must not share the processors with these. -->

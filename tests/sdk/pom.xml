@@ -13,10 +13,10 @@
   <name>Querator :: tests/sdk</name>
 
   <properties>
-    <hibernate.version>7.4.17.Final</hibernate.version>
+    <hibernate.version>7.4.18.Final</hibernate.version>
     <lombok.version>1.18.48</lombok.version>
     <oldest-jackson.version>3.1.3</oldest-jackson.version>
-    <spring.version>7.1.0</spring.version>
+    <spring.version>7.1.1</spring.version>
   </properties>
 
   <dependencies>
@@ -92,7 +92,7 @@
     <dependency>
       <groupId>org.jboss.logging</groupId>
       <artifactId>jboss-logging</artifactId>
-      <version>3.6.1.Final</version>
+      <version>3.6.3.Final</version>
       <scope>test</scope>
     </dependency>
     <dependency>

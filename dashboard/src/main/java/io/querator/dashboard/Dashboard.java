@@ -86,7 +86,7 @@ public final class Dashboard {
   /// Libraries by the names that the pages use.
   private static final Map<String, String> LIBRARIES =
       Map.of(
-          "lit-html.js", "lit-html/3.2.1/lit-html.js",
+          "lit-html.js", "lit-html/3.3.2/lit-html.js",
           "uplot.js", "uplot/1.6.30/dist/uPlot.iife.min.js",
           "uplot.css", "uplot/1.6.30/dist/uPlot.min.css");
 

@@ -7,7 +7,8 @@ import io.querator.storage.StorageException;
 import io.querator.storage.catalog.QueueRecord;
 import io.querator.storage.memory.MemoryCatalogue;
 import java.time.Duration;
-import java.util.HashSet;
+import java.util.Collections;
+import java.util.IdentityHashMap;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
@@ -106,7 +107,7 @@ class LookUpTest {
     catalogue.afterVersions(() -> {
       throw new StorageException.Unavailable("down", null);
     });
-    Set<CompletableFuture<?>> futures = new HashSet<>();
+    Set<CompletableFuture<?>> futures = Collections.newSetFromMap(new IdentityHashMap<>());
 
     for (int call = 0; call < 100; call++) {
       assertThat(service.node.catchUp(Duration.ofMillis(1))).isFalse();

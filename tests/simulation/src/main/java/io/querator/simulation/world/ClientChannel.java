@@ -58,6 +58,11 @@ public final class ClientChannel extends SocketChannel {
   }
 
   @Override
+  public boolean equals(Object other) {
+    return this == other;
+  }
+
+  @Override
   public Socket socket() {
     return socket;
   }
