@@ -1,11 +1,11 @@
 # A node of Querator, and its command line: docker build -t querator . && docker run --rm -p 2319:2319 querator
 
 # What Maven downloads depends on these files alone, so that layer stays while the sources change.
-FROM maven:3.9-eclipse-temurin-25 AS outline
+FROM maven:3.10-eclipse-temurin-25 AS outline
 COPY . /build
 RUN find /build ! -type d ! -name pom.xml ! -name '*.proto' ! -path '*/.mvn/*' -delete && find /build -type d -empty -delete
 
-FROM maven:3.9-eclipse-temurin-25 AS build
+FROM maven:3.10-eclipse-temurin-25 AS build
 WORKDIR /build
 COPY --from=outline /build .
 RUN mvn -B -ntp -pl node -am -Dquick -P sbom package

@@ -441,7 +441,7 @@ final class LauncherIT {
     Run run = finish(start(environment));
 
     assertThat(run.status()).isEqualTo(1);
-    assertThat(run.error()).contains("apt install maven");
+    assertThat(run.error()).contains("Maven 3.10", "https://maven.apache.org/install.html");
   }
 
   /// @param pid the launcher's process id
