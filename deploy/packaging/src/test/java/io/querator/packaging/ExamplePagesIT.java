@@ -42,10 +42,6 @@ final class ExamplePagesIT {
       Shell shell = reader.shell();
       shell.assumeInstalled("python3", "npm");
       reader.startNode().enterClone();
-      String pythonForDjango = System.getenv("QUERATOR_TEST_PYTHON_BIN");
-      if (pythonForDjango != null) {
-        shell.run("export PATH=\"" + pythonForDjango + ":$PATH\"");
-      }
       int web = TestPorts.reserve();
       String mail = "127.0.0.1:" + TestPorts.reserve();
       shell.run(

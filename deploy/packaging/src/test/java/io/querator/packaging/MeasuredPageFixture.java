@@ -38,11 +38,6 @@ abstract class MeasuredPageFixture {
             .toList();
     try (Walkthrough reader = new Walkthrough(commands, directory)) {
       reader.shell().assumeInstalled("rabbitmq-server", "redis-server");
-      // The comparison across a network needs a newer Node.js than the SDK does.
-      String bin = System.getenv().getOrDefault("QUERATOR_TEST_NODEJS_BIN", "");
-      if (!bin.isEmpty()) {
-        reader.shell().run("export PATH='" + bin + "':$PATH");
-      }
       reader.enterClone().typeRestAndPrint();
     }
   }

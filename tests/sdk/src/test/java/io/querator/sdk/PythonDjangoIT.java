@@ -18,7 +18,7 @@ final class PythonDjangoIT {
   @Test
   @ResourceLock("sdk/python/tests")
   void theDjangoBackendPassesItsTypeCheckAndTests(@TempDir Path directory) throws Exception {
-    Toolchain.assumePythonForDjango();
+    Toolchain.PYTHON.assumePresent();
 
     Toolchain.PYTHON.check("django", Map.of("QUERATOR_COMMAND", Nodes.command(directory)));
   }

@@ -21,7 +21,7 @@ final class PythonHostsIT {
   @Test
   @ResourceLock("sdk/python/tests")
   void theInstalledPackageWorksInApplicationServers(@TempDir Path directory) throws Exception {
-    Toolchain.assumePythonForDjango();
+    Toolchain.PYTHON.assumePresent();
 
     try (LocalNode node = LocalNode.start(Nodes.server(directory))) {
       Toolchain.PYTHON.check("hosts", Map.of("QUERATOR_TEST_URL", node.uri().toString()));

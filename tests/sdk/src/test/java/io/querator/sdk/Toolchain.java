@@ -10,16 +10,16 @@ import java.util.Map;
 enum Toolchain {
   PYTHON(
       "python",
-      "Python 3.11 with venv",
+      "Python 3.15 with venv",
       "python3",
       "-c",
-      "import sys, ensurepip; sys.exit(sys.version_info < (3, 11))"),
+      "import sys, ensurepip; sys.exit(sys.version_info < (3, 15))"),
   TYPESCRIPT(
       "typescript",
-      "Node.js 20 with npm",
+      "Node.js 26 with npm",
       "sh",
       "-c",
-      "command -v npm && node -e 'process.exit(+(parseInt(process.versions.node) < 20))'");
+      "command -v npm && node -e 'process.exit(+(parseInt(process.versions.node) < 26))'");
 
   private final Path folder;
   private final String needs;
@@ -48,14 +48,6 @@ enum Toolchain {
   /// Skips the test if the language is missing.
   void assumePresent() {
     assumeTrue(present, "needs " + needs);
-  }
-
-  /// Skips the test unless there is a Python for Django 6. In CI, `.ci/install` provides it.
-  static void assumePythonForDjango() {
-    assumeTrue(
-        System.getenv("QUERATOR_TEST_PYTHON_BIN") != null
-            || succeeds("python3", "-c", "import sys; sys.exit(sys.version_info < (3, 12))"),
-        "needs Python 3.12, on the PATH or in QUERATOR_TEST_PYTHON_BIN");
   }
 
   /// A file of the SDK, once that is installed. Skips the test if the language is missing.
