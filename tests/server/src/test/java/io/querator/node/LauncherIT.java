@@ -49,6 +49,9 @@ final class LauncherIT {
     source("node/pom.xml");
     source("node/src/main/java/Main.java");
     jdk(home.resolve(".jdks/newest"), NEWER_THAN_ALL);
+    // The launcher would prefer the system's java if that were new enough.
+    Files.createSymbolicLink(
+        programs.resolve("java"), jdk(temporary.resolve("system"), "17.0.9").resolve("bin/java"));
     executable(
         programs.resolve("mvn"),
         """
@@ -306,6 +309,7 @@ final class LauncherIT {
   void takesTheJavaOnThePathThroughLinksIfItIsNewEnough() throws Exception {
     Path jdk = jdk(temporary.resolve("linked"), "26-ea");
     Files.createSymbolicLink(temporary.resolve("alternative"), jdk.resolve("bin/java"));
+    Files.delete(programs.resolve("java"));
     Files.createSymbolicLink(programs.resolve("java"), Path.of("../alternative"));
 
     assertThat(launch().output()).contains("java of linked");
