@@ -114,7 +114,7 @@ def typescript_tests(release: Release) -> str:
     package = release.typescript_package()
     for name in EXCLUDED["typescript"]:
         path, _, title = name.partition("::")
-        # Node.js 20 has no option to leave out a test, so the call that registers it is disabled.
+        # The call that registers the test is disabled.
         _exclude(package / path, title and rf'\w+\(\s*"{re.escape(title)}"', r"false && \g<0>")
     # These run workers of the released SDK and of today's SDK on one queue.
     mixed = ROOT.glob("sdk/typescript/test/released-*.js")
@@ -168,7 +168,15 @@ def other_examples(release: Release) -> str:
     package = release.typescript_package()
     shutil.copy(examples / "outbox/node-postgres/main.js", package)
     (package / "pg.d.ts").write_text('declare module "pg";')
-    options = ["--noEmit", "--strict", "--checkJs", "--skipLibCheck", "--module", "nodenext"]
+    options = [
+        "--ignoreConfig",
+        "--noEmit",
+        "--strict",
+        "--checkJs",
+        "--skipLibCheck",
+        "--module",
+        "nodenext",
+    ]
     run(TSC, *options, "main.js", "pg.d.ts", cwd=package)
     return "the Java workflows run, and the Spring and outbox examples compile"
 

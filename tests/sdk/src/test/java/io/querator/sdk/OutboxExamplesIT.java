@@ -127,7 +127,7 @@ final class OutboxExamplesIT {
         "Django",
         READ_ID,
         PYTHON,
-        "pip install mypy==2.4.1 django-stubs==6.1.3\ncd examples/outbox/django\nmypy .");
+        "pip install mypy==2.5.0 django-stubs==6.1.4\ncd examples/outbox/django\nmypy .");
   }
 
   @Test
@@ -138,7 +138,7 @@ final class OutboxExamplesIT {
         "SQLAlchemy",
         READ_ID,
         PYTHON,
-        "pip install mypy==2.4.1\nmypy --strict examples/outbox/sqlalchemy");
+        "pip install mypy==2.5.0\nmypy --strict examples/outbox/sqlalchemy");
   }
 
   @Test

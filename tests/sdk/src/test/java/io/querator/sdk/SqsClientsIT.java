@@ -183,7 +183,7 @@ final class SqsClientsIT {
             Recipe.of("Celery").setup()
                 + """
 
-                pip install mypy==2.4.1 celery-types==0.26.0 types-boto3==1.43.119 types-boto3-sqs==1.43.0
+                pip install mypy==2.5.0 celery-types==0.26.0 types-boto3==1.45.13 types-boto3-sqs==1.43.0
                 mypy --strict examples/sqs/boto3 examples/sqs/celery
                 """);
   }
