@@ -133,7 +133,8 @@ public final class Dashboard {
     for (String name : OWN) {
       assets.put(name, asset(name, withoutComments(read(name))));
     }
-    LIBRARIES.forEach((name, path) -> assets.put(name, asset(name, read(WEBJARS + path))));
+    LIBRARIES.forEach(
+        (name, path) -> assets.put(name, asset(name, withoutSourceMap(read(WEBJARS + path)))));
     Asset index = asset(INDEX, read(INDEX));
     return new Dashboard(hidePayloads ? hidingPayloads(index) : index, Map.copyOf(assets));
   }
@@ -165,6 +166,11 @@ public final class Dashboard {
   /// Replaces comments with empty lines, so that line numbers in a browser still match the source.
   private static String withoutComments(String source) {
     return COMMENT.matcher(source).replaceAll(comment -> comment.group().replaceAll(".+", ""));
+  }
+
+  /// Removes the link to a library's source map, which a node does not serve.
+  private static String withoutSourceMap(String library) {
+    return library.replaceFirst("(?m)^//# sourceMappingURL=.*$", "");
   }
 
   private static Asset asset(String name, String text) {
