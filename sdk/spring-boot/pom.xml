@@ -20,7 +20,6 @@
     <spring-boot.version>4.2.1</spring-boot.version>
     <spring-boot3.version>3.5.16</spring-boot3.version>
     <spring.version>7.1.1</spring.version>
-    <micrometer.version>1.18.1</micrometer.version>
     <micrometer-tracing.version>1.8.1</micrometer-tracing.version>
     <!-- A newer Jackson needs newer annotations than those which Spring Boot 3.5.13 manages. -->
     <jackson.version>3.1.10</jackson.version>

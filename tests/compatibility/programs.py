@@ -114,7 +114,7 @@ def typescript_tests(release: Release) -> str:
     package = release.typescript_package()
     for name in EXCLUDED["typescript"]:
         path, _, title = name.partition("::")
-        # The call that registers the test is disabled.
+        # `false &&` disables the call that registers the test.
         _exclude(package / path, title and rf'\w+\(\s*"{re.escape(title)}"', r"false && \g<0>")
     # These run workers of the released SDK and of today's SDK on one queue.
     mixed = ROOT.glob("sdk/typescript/test/released-*.js")

@@ -156,7 +156,7 @@ class Release:
                 for name in (STARTER, *SPRING_EXAMPLES):
                     _remove_querator(self.sources / name / "pom.xml")
                 shutil.copy(HERE / "tools.xml", self.sources)
-                goal = "org.apache.maven.plugins:maven-dependency-plugin:3.8.1:build-classpath"
+                goal = "org.apache.maven.plugins:maven-dependency-plugin:3.11.0:build-classpath"
                 run(
                     "mvn",
                     "-B",

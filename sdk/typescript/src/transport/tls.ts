@@ -42,7 +42,10 @@ export function defaultCas({ urls, tls }: Settings): string[] | undefined {
   return !tls?.ca && urls.some((url) => new URL(url).protocol === "https:") ? getCACertificates() : undefined;
 }
 
-/** Trusts the CAs of another thread. An equal list is not set, because with `--use-openssl-ca` it is incomplete. */
+/**
+ * Trusts the CAs of another thread. It does nothing if the lists are equal: under `--use-openssl-ca`, the list omits
+ * OpenSSL's CAs, and setting it would drop them.
+ */
 export function trustCas(cas: string[]): void {
   if (!isDeepStrictEqual(cas, getCACertificates())) setDefaultCACertificates(cas);
 }

@@ -48,9 +48,8 @@ def storable_text(text: str) -> str:
 
 
 def members(error: BaseException) -> Sequence[BaseException]:
-    """The members of an exception group. It goes by name, so it includes imitations of that class."""
-    is_group = any(base.__name__ == "BaseExceptionGroup" for base in type(error).__mro__)
-    return getattr(error, "exceptions", ()) if is_group else ()
+    """The members of an exception group."""
+    return error.exceptions if isinstance(error, BaseExceptionGroup) else ()
 
 
 def leaves_of(raised: BaseException) -> list[BaseException]:

@@ -13,9 +13,8 @@ from .step_call import StepCall
 lazy from .._client.items import NewItem
 lazy from .item import Item
 
-"""A type that JSON returns unchanged."""
-
 type _PlainJson = str | int | float | list[Any] | dict[str, Any] | None
+"""A type that JSON returns unchanged."""
 
 
 class StepMethods:

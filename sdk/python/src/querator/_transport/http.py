@@ -55,7 +55,7 @@ class Transport:
         timeout = min(timeout, CONNECT_SECONDS_MAX)
         try:
             return await asyncio.wait_for(self._open(origin), timeout)
-        except (TimeoutError, OSError, UnicodeError) as error:
+        except (OSError, UnicodeError) as error:
             raise httpx.ConnectError(str(error) or type(error).__name__) from error
 
     async def _open(self, origin: Origin) -> _Link:

@@ -120,7 +120,7 @@ def _crash_file() -> IO[bytes]:
     if hasattr(os, "memfd_create"):
         with suppress(OSError):  # A sandbox can forbid this call.
             return open(os.memfd_create("querator-crash"), "r+b", buffering=0)
-    with suppress(OSError):  # A Python that was built for an old glibc, such as conda's, lacks that call.
+    with suppress(OSError):  # Some builds of Python, such as conda's, lack `memfd_create`.
         return tempfile.TemporaryFile(buffering=0, dir="/dev/shm")
     return tempfile.TemporaryFile(buffering=0)
 

@@ -5,6 +5,8 @@ set -eu
 
 version=${1:?usage: record.sh VERSION}
 cd "$(dirname "$0")/../../../../../.."
+JAVA_HOME=$(bin/find-jdk)
+export JAVA_HOME
 mvn -B -ntp -q test -pl tests/server -am -Dtest=DatabaseRecorder -Dsurefire.failIfNoSpecifiedTests=false \
   -Dquerator.release="$version"
 ls -l "tests/server/src/test/resources/recorded/$version"
