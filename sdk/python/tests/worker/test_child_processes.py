@@ -298,9 +298,12 @@ def test_shared_memory_outlives_a_child_that_only_attached_to_it(app, crashes):
 
 @pytest.mark.parametrize("flags", ["--concurrency 1", "--processes 1"])
 def test_a_handler_can_use_the_default_start_method_of_multiprocessing(app, flags):
-    with app.worker(flags):
+    with app.worker(flags) as worker:
         assert [app.enqueue("use_fork_server").result(60) for _ in range(2)] == [49, 49]
-    until(lambda: not app.processes())
+        worker.terminate()
+        assert worker.wait(60) == 0
+        # Python's fork server ends only when it notices that its parent has ended.
+        until(lambda: not app.processes())
     assert "Traceback" not in app.log()
 
 
