@@ -140,10 +140,9 @@ public final class Main {
   }
 
   private static void cleanUp(TemporaryDirectory temporary) {
-    // A signal that reaches only this process must not leave Maven and the servers running.
-    ProcessHandle.current().descendants().forEach(ProcessHandle::destroy);
     try {
-      temporary.delete();
+      // A signal that reaches only this process must not leave Maven and the servers running.
+      temporary.delete(ProcessHandle.current().descendants().toList());
     } catch (IOException | InterruptedException e) {
       System.err.println("bin/test: cannot delete " + temporary.path() + ": " + e);
     }

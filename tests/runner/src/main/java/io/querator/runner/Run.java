@@ -137,10 +137,10 @@ final class Run {
       return;
     }
 
-    progress.print("Running the " + stage.label() + " tests.");
     Path log = reports.resolve("output.log");
     long startNanos = System.nanoTime();
     Process process = launcher.start(plan.command(stage, open, options));
+    progress.print("Running the " + stage.label() + " tests.");
     try (BufferedReader lines = process.inputReader();
         PrintStream copy = new PrintStream(Files.newOutputStream(log))) {
       lines

@@ -5,7 +5,9 @@ import java.nio.file.FileAlreadyExistsException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.List;
 import java.util.Map;
+import java.util.concurrent.Future;
 import java.util.random.RandomGenerator;
 import java.util.stream.Stream;
 
@@ -21,7 +23,7 @@ record TemporaryDirectory(Path path) {
   /// first need the files in it to find and stop its databases.
   private static final String WATCHED_PREFIX = "querator-test-";
 
-  private static final Duration WATCHERS_TIMEOUT = Duration.ofSeconds(30);
+  private static final Duration STOP_TIMEOUT = Duration.ofSeconds(30);
   private static final Duration BETWEEN_CHECKS = Duration.ofMillis(50);
 
   /// Creates a directory with a short name, because the path of a Unix socket has at most 107
@@ -45,9 +47,16 @@ record TemporaryDirectory(Path path) {
     environment.merge("MAVEN_OPTS", "-Djava.io.tmpdir=" + path, (given, own) -> given + " " + own);
   }
 
-  void delete() throws IOException, InterruptedException {
+  /// Sends SIGTERM to `processes`, waits up to [#STOP_TIMEOUT] for their end, and deletes the
+  /// directory. A server still writes files while it shuts down. No process gets SIGKILL, because
+  /// the fixtures' watchers are among them, and must live to stop the databases.
+  void delete(List<ProcessHandle> processes) throws IOException, InterruptedException {
+    processes.forEach(ProcessHandle::destroy);
+    // Unlike isAlive, onExit also notices the end of a child that nobody has reaped.
+    var exits = processes.stream().map(ProcessHandle::onExit).toList();
     long startNanos = System.nanoTime();
-    while (isWatched() && System.nanoTime() - startNanos < WATCHERS_TIMEOUT.toNanos()) {
+    while ((isWatched() || !exits.stream().allMatch(Future::isDone))
+        && System.nanoTime() - startNanos < STOP_TIMEOUT.toNanos()) {
       // The watchers are not children of this process, so it polls for the end of their work.
       Thread.sleep(BETWEEN_CHECKS);
     }

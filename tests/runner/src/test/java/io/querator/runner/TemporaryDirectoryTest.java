@@ -6,6 +6,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermission;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Random;
 import org.junit.jupiter.api.Test;
@@ -22,8 +23,28 @@ final class TemporaryDirectoryTest {
     assertThat(command.start().waitFor()).isZero();
     assertThat(temporary.path()).isNotEmptyDirectory();
 
-    temporary.delete();
+    temporary.delete(List.of());
 
+    assertThat(parent).isEmptyDirectory();
+  }
+
+  @Test
+  void deletesWhatAServerWritesWhileItShutsDown() throws Exception {
+    TemporaryDirectory temporary = TemporaryDirectory.in(parent, new Random(1));
+    String script =
+        """
+        trap 'sleep 0.3; mkdir -p "${TMPDIR:?}/last/words"; exit 0' TERM
+        echo ready
+        while :; do sleep 0.05; done
+        """;
+    ProcessBuilder command = new ProcessBuilder("sh", "-c", script);
+    temporary.exportTo(command.environment());
+    Process server = command.start();
+    assertThat(server.inputReader().readLine()).isEqualTo("ready");
+
+    temporary.delete(List.of(server.toHandle()));
+
+    assertThat(server.waitFor()).isZero();
     assertThat(parent).isEmptyDirectory();
   }
 
