@@ -521,7 +521,8 @@ def make_worker(mode, urls, queue, concurrency, grace_ms, batch_size=None, batch
     tasks = set_up(urls, queues[0])
     options = {"concurrency": int(concurrency), "grace": int(grace_ms) / 1000}
     if port := os.environ.get("DRIVER_HEALTH_PORT"):
-        options |= {"health": f"127.0.0.1:{port}", "max_runtime": 2, "cancel_grace": 0.2}
+        cancel_grace = int(os.environ["DRIVER_CANCEL_GRACE_MS"]) / 1000
+        options |= {"health": f"127.0.0.1:{port}", "max_runtime": 2, "cancel_grace": cancel_grace}
     if mode == "tasks":
         return tasks.worker(**options)
     handler, client = (handle_async, AsyncClient(urls)) if IS_ASYNC else (handle, Client(urls))

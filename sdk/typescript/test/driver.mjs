@@ -236,7 +236,8 @@ function countsInFiles() {
 
 function workerOptions() {
   const port = process.env.DRIVER_HEALTH_PORT;
-  const limits = port && { health: `127.0.0.1:${port}`, maxRuntimeMs: 2000, cancelGraceMs: 200 };
+  const cancelGraceMs = Number(process.env.DRIVER_CANCEL_GRACE_MS);
+  const limits = port && { health: `127.0.0.1:${port}`, maxRuntimeMs: 2000, cancelGraceMs };
   return { client, processes, concurrency: Number(concurrency), graceMs: Number(graceMs), ...limits };
 }
 

@@ -63,13 +63,16 @@ final class Driver implements AutoCloseable {
       return start(program, "work", 1, Duration.ofSeconds(25));
     }
 
-    /// Starts a worker that has health probes and a maximum runtime.
+    /// Starts a worker that has health probes and a maximum runtime, and that soon abandons a
+    /// handler which it has cancelled.
     Driver limitedWorker(int concurrency, int healthPort) throws IOException, InterruptedException {
-      return start(limited(healthPort), "work", concurrency, Duration.ZERO);
+      return start(limited(healthPort, Duration.ofMillis(200)), "work", concurrency, Duration.ZERO);
     }
 
-    private List<String> limited(int healthPort) throws IOException, InterruptedException {
+    private List<String> limited(int healthPort, Duration cancelGrace)
+        throws IOException, InterruptedException {
       List<String> program = new ArrayList<>(List.of("env", "DRIVER_HEALTH_PORT=" + healthPort));
+      program.add("DRIVER_CANCEL_GRACE_MS=" + cancelGrace.toMillis());
       program.addAll(sdk.driver());
       return program;
     }
@@ -80,9 +83,11 @@ final class Driver implements AutoCloseable {
           sdk.driver(), "batches", concurrency, Duration.ofSeconds(25), size, wait.toMillis());
     }
 
-    /// Like [#limitedWorker], with one slot for batches that do not wait.
+    /// Starts a worker with a maximum runtime, and one slot for batches that do not wait. It waits
+    /// for a cancelled handler, because the items of an abandoned call wait for their leases to
+    /// end.
     Driver limitedBatchWorker(int size, int healthPort) throws IOException, InterruptedException {
-      return start(limited(healthPort), "batches", 1, Duration.ZERO, size, 0);
+      return start(limited(healthPort, Patience.LIMIT), "batches", 1, Duration.ZERO, size, 0);
     }
 
     Driver taskProducer() throws IOException, InterruptedException {

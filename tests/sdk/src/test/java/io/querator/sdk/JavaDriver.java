@@ -82,7 +82,8 @@ final class JavaDriver {
         : builder
             .health(new InetSocketAddress("127.0.0.1", Integer.parseInt(port)))
             .maxRuntime(Duration.ofSeconds(2))
-            .cancelTimeout(Duration.ofMillis(200));
+            .cancelTimeout(
+                Duration.ofMillis(Long.parseLong(System.getenv("DRIVER_CANCEL_GRACE_MS"))));
   }
 
   private static @Nullable OpenTelemetrySdk telemetry() {
