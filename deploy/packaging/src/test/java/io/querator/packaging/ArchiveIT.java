@@ -6,10 +6,10 @@ import java.util.List;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
-import org.junit.jupiter.api.parallel.Isolated;
+import org.junit.jupiter.api.parallel.ResourceLock;
 
 @Tag("packages")
-@Isolated
+@ResourceLock("packages")
 final class ArchiveIT {
   @Test
   void needsNothingButAShell(@TempDir Path directory) throws IOException {

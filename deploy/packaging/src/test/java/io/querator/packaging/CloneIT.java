@@ -10,11 +10,11 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
-import org.junit.jupiter.api.parallel.Isolated;
+import org.junit.jupiter.api.parallel.ResourceLock;
 
 /// `git clone URL && ./querator`, and a program with the client's Maven artifact that calls it.
 @Tag("packages")
-@Isolated
+@ResourceLock("packages")
 final class CloneIT {
   @TempDir private static Path directory;
   @AutoClose private static Shell shell;

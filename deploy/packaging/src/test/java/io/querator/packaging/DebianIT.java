@@ -7,11 +7,11 @@ import java.nio.file.Path;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
-import org.junit.jupiter.api.parallel.Isolated;
+import org.junit.jupiter.api.parallel.ResourceLock;
 
 /// The life of the `.deb` on a Debian without Java, under a real systemd.
 @Tag("packages")
-@Isolated
+@ResourceLock("packages")
 final class DebianIT {
   private static final String SETTINGS = "/etc/querator/querator.yaml";
 

@@ -8,14 +8,14 @@ import java.util.UUID;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
-import org.junit.jupiter.api.parallel.Isolated;
+import org.junit.jupiter.api.parallel.ResourceLock;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /// Runs the printed Docker and Docker Compose commands. Containers, volumes and images get unique
 /// names, so that the test cannot touch those of the developer.
 @Tag("packages")
-@Isolated
+@ResourceLock("packages")
 final class DockerPagesIT {
   private final String name = "querator-test-" + UUID.randomUUID();
 

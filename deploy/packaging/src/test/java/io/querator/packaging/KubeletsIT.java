@@ -9,14 +9,14 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
-import org.junit.jupiter.api.parallel.Isolated;
 
 /// Operates the chart on real kubelets with the manual's commands, under a [CheckedLoad].
+@Order(1)
 @Tag("packages")
-@Isolated
 final class KubeletsIT {
   private static final String UPGRADE = "helm upgrade querator deploy/helm --reuse-values ";
   private static final String AWAIT_PODS =

@@ -16,12 +16,12 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
-import org.junit.jupiter.api.parallel.Isolated;
+import org.junit.jupiter.api.parallel.ResourceLock;
 
 /// Runs the chart's containers in Docker, with their variables and files, TLS, and the names of
 /// their Services.
 @Tag("packages")
-@Isolated
+@ResourceLock("packages")
 final class PodsIT {
   private final String network = "querator-test-" + UUID.randomUUID();
   private final List<Container> containers = new ArrayList<>();
