@@ -150,7 +150,7 @@ final class HeldItems implements Holder {
       // While the item waited, it may have lost its lease or been cancelled.
       if (!held.settled && held.ending == null && handlers.admit(held)) {
         running++;
-        held.overdueAt = mailbox.after(settings.patience().overdueAfter());
+        held.overdueAt = mailbox.wakeAfter(settings.patience().overdueAfter());
         held.handler = mailbox.run(() -> handle(held));
       }
     }

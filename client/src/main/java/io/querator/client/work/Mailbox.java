@@ -55,6 +55,13 @@ final class Mailbox implements AutoCloseable {
     return nowNanos + time.toNanos();
   }
 
+  /// Like [#after], and the loop will wake up at that time at the latest.
+  long wakeAfter(Duration time) {
+    long atNanos = after(time);
+    wakeAtNanos = Math.min(wakeAtNanos, atNanos);
+    return atNanos;
+  }
+
   /// Whether the time has been reached. If not, the loop will wake up at that time at the latest.
   boolean due(long atNanos) {
     if (atNanos > nowNanos) {
@@ -67,7 +74,7 @@ final class Mailbox implements AutoCloseable {
     messages.add(message);
   }
 
-  /// Waits for a message or the earliest time passed to [#due], then runs all pending messages.
+  /// Waits for a message or the earliest time to wake up, then runs all pending messages.
   void receive() throws InterruptedException {
     Runnable message = messages.poll(wakeAtNanos - elapsedNanos(), TimeUnit.NANOSECONDS);
     wakeAtNanos = NEVER;

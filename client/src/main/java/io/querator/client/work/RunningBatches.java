@@ -70,7 +70,7 @@ final class RunningBatches {
     }
     Running started =
         new Running(batch, call, mailbox.run(() -> handle(batch, call)), mailbox.now());
-    started.overdueAt = mailbox.after(settings.patience().overdueAfter());
+    started.overdueAt = mailbox.wakeAfter(settings.patience().overdueAfter());
     running.put(batch, started);
     batch.inCall = true;
     unlisted.add(started);

@@ -29,7 +29,7 @@ final class RunningHandlers {
       held.startedAt = mailbox.now();
       return true;
     }
-    refusals.put(held, new Refusal(blocker, mailbox.after(Exclusive.REFUSAL_DELAY)));
+    refusals.put(held, new Refusal(blocker, mailbox.wakeAfter(Exclusive.REFUSAL_DELAY)));
     return false;
   }
 

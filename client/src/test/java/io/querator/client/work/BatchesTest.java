@@ -250,6 +250,18 @@ final class BatchesTest {
   }
 
   @Test
+  void cancelsACallThatRunsTooLongAfterTheWorkerWasIdle() throws Exception {
+    start(worker(1, Duration.ZERO).maxRuntime(Duration.ofMillis(10)));
+    var poll = node.take(Call.QUEUE_LEASE);
+    await().during(Duration.ofMillis(200)).until(() -> node.untaken().isEmpty());
+
+    poll.answer(items("wait"));
+
+    assertThat(node.take(Call.QUEUE_RETRY).succeed().getItems(0).getError())
+        .isEqualTo("the handler ran longer than 10ms");
+  }
+
+  @Test
   void releasesTheRestAfterElevenCallsThatRunTooLong() throws Exception {
     String[] ids = IntStream.range(0, 8).mapToObj(i -> "wait" + i).toArray(String[]::new);
     startWith(

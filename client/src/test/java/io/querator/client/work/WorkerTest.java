@@ -397,6 +397,14 @@ final class WorkerTest {
   }
 
   @Test
+  void cancelsAnIsolatedItemThatRunsTooLong() throws Exception {
+    startWith(worker().maxRuntime(Duration.ofMillis(10)), isolated("wait"));
+
+    assertThat(node.take(Call.QUEUE_RETRY).succeed().getItems(0).getError())
+        .isEqualTo("the handler ran longer than 10ms");
+  }
+
+  @Test
   void releasesAnIsolatedItemThatStillWaitsAtAStop() throws Exception {
     Worker worker = start(worker().concurrency(2));
     node.take(Call.QUEUE_LEASE).answer(items("1h", "wait"));
