@@ -310,6 +310,7 @@ final class BatchScenariosIT {
     queue.produceTogether(Job.of("hangs", "sleep", Job.FOR_EVER), Job.of("a", "return"));
 
     try (Driver worker = queue.with(sdk).limitedBatchWorker(2, ChildNode.freePort())) {
+      worker.awaitLines("done a");
       await().until(dead::items, items -> !items.isEmpty());
       queue.awaitEmpty();
 

@@ -83,9 +83,8 @@ final class Driver implements AutoCloseable {
           sdk.driver(), "batches", concurrency, Duration.ofSeconds(25), size, wait.toMillis());
     }
 
-    /// Starts a worker with a maximum runtime, and one slot for batches that do not wait. It waits
-    /// for a cancelled handler, because the items of an abandoned call wait for their leases to
-    /// end.
+    /// Starts a worker with one slot, a maximum runtime and no batch wait. Its cancel grace is
+    /// long, because the items of an abandoned call stay leased.
     Driver limitedBatchWorker(int size, int healthPort) throws IOException, InterruptedException {
       return start(limited(healthPort, Patience.LIMIT), "batches", 1, Duration.ZERO, size, 0);
     }
