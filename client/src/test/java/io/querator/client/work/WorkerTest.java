@@ -10,6 +10,7 @@ import io.querator.client.QueratorException;
 import io.querator.client.RefusalCode;
 import io.querator.client.message.QueueExtendRequest;
 import io.querator.client.message.QueueExtendResponse;
+import io.querator.client.message.QueueInfo;
 import io.querator.client.message.QueueLeaseRequest;
 import io.querator.client.message.QueueLeaseResponse;
 import io.querator.client.message.QueueStatsResponse;
@@ -402,6 +403,25 @@ final class WorkerTest {
 
     assertThat(node.take(Call.QUEUE_RETRY).succeed().getItems(0).getError())
         .isEqualTo("the handler ran longer than 10ms");
+  }
+
+  @Test
+  void refusesAnIsolatedItemWhoseEarlierAttemptIsStuck() throws Exception {
+    Duration limit = Duration.ofMillis(10);
+    start(worker().concurrency(2).maxRuntime(limit).cancelTimeout(limit));
+    node.take(Call.QUEUE_LEASE).answer(items("1h", "deaf"));
+    var poll = node.take(Call.QUEUE_LEASE);
+    node.take(Call.QUEUE_RETRY).succeed();
+    node.take(Call.QUEUES_INFO).answer(QueueInfo.getDefaultInstance());
+    await().during(Duration.ofMillis(200)).until(() -> node.untaken().isEmpty());
+    QueueLeaseResponse.Builder again = isolated("again").toBuilder();
+    again.getItemsBuilder(0).setOrigin("first-deaf");
+
+    poll.answer(again.build());
+
+    assertThat(node.take(Call.QUEUE_RETRY).succeed().getItems(0).getError())
+        .isEqualTo("an earlier attempt of this job is still running in this worker");
+    gate.release();
   }
 
   @Test
