@@ -617,8 +617,12 @@ public final class PartitionSlot {
   }
 
   /// Like [#pause(Reason)], but limits the time for work in progress; see [Partition#handOver].
+  ///
+  /// It also waits for a loop that was paused earlier, because the next owner would fence its last
+  /// commit. That loop gets no time limit, because a seal's last check needs the commit's outcome.
   public CompletableFuture<?> handOver(Duration timeout) {
-    return pause(partition -> partition.handOver(timeout));
+    var _ = pause(partition -> partition.handOver(timeout));
+    return paused;
   }
 
   private CompletableFuture<?> pause(Function<Partition, CompletableFuture<?>> close) {

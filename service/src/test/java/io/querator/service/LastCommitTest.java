@@ -13,10 +13,12 @@ import java.time.Duration;
 import java.time.InstantSource;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.BiFunction;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
 
-class DeleteDuringHandoverTest {
+/// A partition loop that was paused can still be making its last commit.
+class LastCommitTest {
   private static final Duration TIMEOUT = Duration.ofSeconds(30);
 
   private final Hang hang = new Hang();
@@ -28,7 +30,23 @@ class DeleteDuringHandoverTest {
       new TestService(List.of(new Storage("s", store, 1)), new MemoryCatalogue()).started();
 
   @Test
-  void waitsForTheLastCommit() {
+  void aDeletionWaitsForALoopThatIsBeingHandedOver() {
+    assertWaitsForTheLastCommit((queue, slot) -> {
+      var _ = slot.handOver(TIMEOUT);
+      return queue.close(Outcome.Reason.DELETED);
+    });
+  }
+
+  @Test
+  void aHandoverWaitsForALoopThatWasPausedForASeal() {
+    assertWaitsForTheLastCommit((_, slot) -> {
+      var _ = slot.pause(Outcome.Reason.MOVED);
+      return slot.handOver(TIMEOUT);
+    });
+  }
+
+  private void assertWaitsForTheLastCommit(
+      BiFunction<ServedQueue, PartitionSlot, CompletableFuture<?>> close) {
     ServedQueue queue = service.queue(1);
     PartitionSlot slot = queue.partitions().getFirst();
     service.produce(queue, "first");
@@ -40,9 +58,8 @@ class DeleteDuringHandoverTest {
     CompletableFuture<?> closed;
     try {
       await().atMost(TIMEOUT).until(slot::hangs);
-      var _ = slot.handOver(TIMEOUT);
 
-      closed = queue.close(Outcome.Reason.DELETED);
+      closed = close.apply(queue, slot);
 
       assertThat(closed).isNotDone();
     } finally {
