@@ -14,5 +14,6 @@ def handler(event, context):
         message = webhook.verify(event["body"], event["headers"])
     except WebhookVerificationError:
         return {"statusCode": 401, "body": "the signature is invalid"}
-    print(f"acme received {message['type']} {message['data']['order']}", flush=True)
+    # Requests run in threads, whose lines would mix if the line break were a separate write.
+    print(f"acme received {message['type']} {message['data']['order']}\n", end="", flush=True)
     return {"statusCode": 200, "body": "thanks"}
