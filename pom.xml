@@ -4,7 +4,7 @@
 
   <groupId>io.querator</groupId>
   <artifactId>querator</artifactId>
-  <version>0.8.0</version>
+  <version>0.9.0-SNAPSHOT</version>
   <packaging>pom</packaging>
   <name>Querator</name>
   <description>A work queue over HTTP that keeps its items in the database you already operate.</description>

@@ -5,7 +5,7 @@
   <parent>
     <groupId>io.querator</groupId>
     <artifactId>querator</artifactId>
-    <version>0.8.0</version>
+    <version>0.9.0-SNAPSHOT</version>
   </parent>
 
   <artifactId>querator-access</artifactId>

@@ -21,7 +21,7 @@
     <dependency>
       <groupId>io.querator</groupId>
       <artifactId>querator-spring-boot-starter</artifactId>
-      <version>0.8.0</version>
+      <version>0.9.0-SNAPSHOT</version>
     </dependency>
     <dependency>
       <groupId>org.springframework.boot</groupId>

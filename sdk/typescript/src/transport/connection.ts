@@ -10,7 +10,7 @@ import type { Settings } from "./settings.js";
 import { isCertificateError } from "./tls.js";
 
 export const ATTEMPT_MS = 10_000;
-const USER_AGENT = "querator-typescript/0.8.0";
+const USER_AGENT = "querator-typescript/0.9.0";
 const UNREACHABLE_MS = 5000;
 const BACKOFF_MS_MIN = 50;
 const BACKOFF_MS_MAX = 5000;

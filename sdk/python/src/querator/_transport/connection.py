@@ -28,7 +28,7 @@ from .settings import Settings
 MakeCall = Callable[[str, Json], Awaitable[Json]]
 
 ATTEMPT_SECONDS = 10.0
-_USER_AGENT = "querator-python/0.8.0"
+_USER_AGENT = "querator-python/0.9.0"
 _UNREACHABLE_SECONDS = 5.0
 _BACKOFF_SECONDS_MIN = 0.05
 _BACKOFF_SECONDS_MAX = 5.0

@@ -33,7 +33,7 @@ import org.jspecify.annotations.Nullable;
 final class HttpTransport {
   private static final String PROTOBUF = "application/protobuf";
   private static final String USER_AGENT = "User-Agent";
-  private static final String AGENT = "querator-java/0.8.0";
+  private static final String AGENT = "querator-java/0.9.0";
   private static final String NODE = Placement.NODE_HEADER.toLowerCase(Locale.ROOT);
   private static final String OWNER = Placement.OWNER_HEADER.toLowerCase(Locale.ROOT);
   private static final String NEXT_KEY = Placement.NEXT_KEY_HEADER.toLowerCase(Locale.ROOT);

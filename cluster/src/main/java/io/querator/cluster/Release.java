@@ -10,10 +10,11 @@ public enum Release {
   V0_5(8),
   V0_6(9),
   V0_7(10),
-  V0_8(11);
+  V0_8(11),
+  V0_9(12);
 
   /// The version of this build.
-  public static final Release CURRENT = V0_8;
+  public static final Release CURRENT = V0_9;
 
   private final int featureLevel;
 
