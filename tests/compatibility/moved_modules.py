@@ -4,32 +4,7 @@ import re
 from pathlib import Path
 
 # Empty this table when the checks switch to a release that has the new names.
-MOVED = {
-    "_blocking": "_transport.blocking_connection",
-    "_blocking_transport": "_transport.blocking_http",
-    "_connection": "_transport.connection",
-    "_error_text": "_base.error_text",
-    "_gathering": "_client.batching",
-    "_items": "_steps.item",
-    "_leases": "_worker.lease_extension",
-    "_next_keys": "_transport.idempotency_keys",
-    "_owners": "_transport.partition_owners",
-    "_payloads": "_values.payloads",
-    "_prefetch": "_worker.prefetch",
-    "_queue_limits": "_worker.queue_limits",
-    "_run": "_worker.handler_run",
-    "_running": "_worker.handler_runner",
-    "_signals": "_worker.stop_signals",
-    "_step_batcher": "_steps.checkpoint_batching",
-    "_strict": "_base.strictness",
-    "_telemetry": "_base.telemetry",
-    "_transport": "_transport.http",
-    "_values": "_values.stored_values",
-    "_waits": "_steps.waits",
-    "_watching": "_worker.running_handlers",
-    "_wire": "_transport.http_messages",
-    "_work_loop": "_worker.work_loop",
-}
+MOVED: dict[str, str] = {}
 
 
 def update_imports(file: Path) -> None:

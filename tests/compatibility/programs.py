@@ -36,13 +36,7 @@ JAVA_WORKFLOWS = {"Report.java": "/reports/2026.pdf", "Video.java": "holiday: 10
 # A test that runs examples, pages or shared cases has different input in each version.
 READS_OTHER_FILES = re.compile(r'examples|programs|\.md|\.json"')
 # The private TypeScript modules that the release's tests import, and their paths in today's package.
-MOVED_TYPESCRIPT_MODULES = {
-    "loop/polling": "worker/polling",
-    "loop/prefetch": "worker/prefetch",
-    "loop/queue-limits": "worker/queue-limits",
-    "payloads": "values/payloads",
-    "time": "base/durations",
-}
+MOVED_TYPESCRIPT_MODULES: dict[str, str] = {}
 
 # The SDKs' tests mostly wait. The tests of one file can share a queue's name, so they run in order.
 PARALLEL_FILES = 3

@@ -12,7 +12,7 @@ import java.util.Map;
 import org.junit.jupiter.api.Test;
 
 /// Users have these keys in files, variables and flags: they keep their names, types and defaults.
-/// The list has all settings of version 0.7.0. A new setting need not be here.
+/// The list has all settings of version 0.8.0. A new setting need not be here.
 class RecordedSettingsTest {
   private static final String RECORDED =
       """
@@ -103,6 +103,7 @@ class RecordedSettingsTest {
       cluster.listen HostPort -
       cluster.address HostPort -
       cluster.api-address HostPort -
+      cluster.machine String -
       cluster.secret Secret -
       cluster.secret-file Path -
       cluster.accepted-secret Secret -

@@ -32,8 +32,8 @@ final class ReleasedJavaWorkerIT {
   };
 
   @Test
-  void sharesWorkflowsWithBothModesOf070(Nodes nodes) throws Exception {
-    sharesWorkflowsWith(nodes, "0.7.0", STRICT);
+  void sharesWorkflowsWithBothModesOf080(Nodes nodes) throws Exception {
+    sharesWorkflowsWith(nodes, "0.8.0", STRICT);
   }
 
   @Tag("long")

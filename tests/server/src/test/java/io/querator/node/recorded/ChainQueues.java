@@ -150,11 +150,4 @@ public final class ChainQueues extends QueueCalls {
         "{'utf8':'user %d','kind':'user.new'}".formatted(number),
         "{'utf8':'order %d','kind':'order.paid'}".formatted(number));
   }
-
-  private void done(String queue, String payload, String fields) {
-    call(
-        "queue.complete",
-        queue,
-        ",'request_timeout':'1m','done':[{'id':'%s',%s}]".formatted(id(queue, payload), fields));
-  }
 }

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.querator.cli.process.ChildNode;
 import io.querator.node.contract.ApiClient;
+import io.querator.storage.CutProxy;
 import io.querator.storage.TestDirectories;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -31,9 +32,11 @@ final class DatabaseRecorder {
       database.blockOutbox();
     }
     Path data = TestDirectories.create("recorded");
-    ChildNode node = start(database, data);
+    CutProxy proxy = CutProxy.before(String.join(" ", database.flags()));
+    ChildNode node = start(database, proxy, data);
     List<Exchange> exchanges;
-    try (ApiClient api = new ApiClient(node::uri)) {
+    try (proxy;
+        ApiClient api = new ApiClient(node::uri)) {
       node.awaitReady(PATIENCE);
       if (release.hasFlowControl()) {
         new FeatureQueues(api).fill();
@@ -52,14 +55,25 @@ final class DatabaseRecorder {
       if (release.hasRepairs()) {
         new RepairQueues(api).fill(release, node.uri());
       }
+      if (release.hasEvents()) {
+        new EventQueues(api).fill();
+        new OpenTransfer(api).createQueues();
+      }
       exchanges = EarlierQueues.fill(api);
       if (release.hasFullRaftLog(kind)) {
         // Only time without calls gives the log its idle ticks.
         Thread.sleep(RecordedRaftLog.IDLE);
       }
+      if (release.hasEvents()) {
+        new OpenTransfer(api).fill(proxy, database);
+        exchanges.removeIf(OpenTransfer::changes);
+      } else {
+        node.stop(PATIENCE);
+      }
     } finally {
-      node.stop(PATIENCE);
+      node.kill();
     }
+    assertThat(OpenTransfer.isInBothQueues(database)).isEqualTo(release.hasEvents());
     if (release.hasChainsAndConnectors()) {
       database.unblockOutbox();
     }
@@ -80,7 +94,7 @@ final class DatabaseRecorder {
     return ddl;
   }
 
-  private ChildNode start(TextDatabase database, Path directory)
+  private ChildNode start(TextDatabase database, CutProxy proxy, Path directory)
       throws IOException, InterruptedException {
     Map<String, String> settings = new HashMap<>();
     settings.put(ChildNode.variable("data"), directory.toString());
@@ -90,6 +104,7 @@ final class DatabaseRecorder {
       settings.put(
           ChildNode.variable(flag.substring("--".length(), equals)), flag.substring(equals + 1));
     }
+    settings.computeIfPresent(ChildNode.variable("storages-0-url"), (_, url) -> proxy.through(url));
     return ChildNode.start(
         directory,
         List.of(),

@@ -53,6 +53,14 @@ abstract class QueueCalls {
     call("queue.complete", queue, ",'request_timeout':'1m','ids':[%s]".formatted(ids));
   }
 
+  /// Completes a leased item with further fields, such as its result.
+  final void done(String queue, String payload, String fields) {
+    call(
+        "queue.complete",
+        queue,
+        ",'request_timeout':'1m','done':[{'id':'%s',%s}]".formatted(id(queue, payload), fields));
+  }
+
   /// Dead-letters a leased item with the error `boom`.
   final void reject(String queue, String payload) {
     call(

@@ -126,6 +126,9 @@ final class RecordedDatabasesIT {
         repairs.checkStatuses();
         repairs.finish(server.uri());
       }
+      if (release.hasEvents()) {
+        assertAll(new EventQueues(server.api())::finish, new OpenTransfer(server.api())::finish);
+      }
     }
   }
 

@@ -20,7 +20,8 @@ public enum Release {
   V0_4_0,
   V0_5_0,
   V0_6_0,
-  V0_7_0;
+  V0_7_0,
+  V0_8_0;
 
   /// The exit status of `bin/released-jar` in a clone without history.
   private static final int NO_HISTORY = 3;
@@ -53,6 +54,11 @@ public enum Release {
   /// Whether it has the features that [RepairQueues] uses.
   boolean hasRepairs() {
     return compareTo(V0_6_0) >= 0;
+  }
+
+  /// Whether its recording has [EventQueues] and an [OpenTransfer].
+  boolean hasEvents() {
+    return compareTo(V0_8_0) >= 0;
   }
 
   /// Whether its recording has a [RecordedRaftLog]. The log does not depend on the kind of

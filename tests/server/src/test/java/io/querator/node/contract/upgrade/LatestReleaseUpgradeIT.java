@@ -8,13 +8,13 @@ import org.junit.jupiter.api.Test;
 /// Upgrades a cluster of the latest release to this build, and goes back.
 final class LatestReleaseUpgradeIT {
   @Test
-  void version070IsUpgradedNodeByNodeUnderLoad() throws IOException, InterruptedException {
-    FeatureUpgrade.upgradeWithEveryFeature(Release.V0_7_0);
+  void version080IsUpgradedNodeByNodeUnderLoad() throws IOException, InterruptedException {
+    FeatureUpgrade.upgradeWithEveryFeature(Release.V0_8_0);
   }
 
   @Test
   @Tag("long")
-  void goesBackToVersion070NodeByNodeUnderLoad() throws IOException, InterruptedException {
-    FeatureUpgrade.goBackWithEveryFeature(Release.V0_7_0);
+  void goesBackToVersion080NodeByNodeUnderLoad() throws IOException, InterruptedException {
+    FeatureUpgrade.goBackWithEveryFeature(Release.V0_8_0);
   }
 }
