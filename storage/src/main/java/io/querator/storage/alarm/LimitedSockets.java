@@ -1,13 +1,11 @@
 package io.querator.storage.alarm;
 
-import io.querator.storage.url.DatabaseAddresses;
 import java.io.FilterInputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.Socket;
-import java.net.SocketAddress;
 import java.util.concurrent.TimeUnit;
 import javax.net.SocketFactory;
 import org.jspecify.annotations.Nullable;
@@ -20,9 +18,6 @@ import org.slf4j.LoggerFactory;
 /// Drivers instantiate this class by name. PostgreSQL's driver passes the timeout to the
 /// constructor. MariaDB's driver calls `setSoTimeout` instead, once for the login and once for
 /// later reads.
-///
-/// While a host's name does not resolve, the sockets connect to its [last
-/// address][DatabaseAddresses].
 public final class LimitedSockets extends SocketFactory {
   private static final Logger log = LoggerFactory.getLogger(LimitedSockets.class);
 
@@ -45,7 +40,7 @@ public final class LimitedSockets extends SocketFactory {
     if (silentNanos == AS_SET) {
       return new TimeoutSocket();
     }
-    return silentNanos == 0 ? new DatabaseSocket() : new LimitedSocket(silentNanos);
+    return silentNanos == 0 ? new Socket() : new LimitedSocket(silentNanos);
   }
 
   @Override
@@ -87,16 +82,7 @@ public final class LimitedSockets extends SocketFactory {
     }
   }
 
-  private static class DatabaseSocket extends Socket {
-    @Override
-    public void connect(SocketAddress to, int timeoutMillis) throws IOException {
-      super.connect(
-          to instanceof InetSocketAddress server ? DatabaseAddresses.orLast(server) : to,
-          timeoutMillis);
-    }
-  }
-
-  private static class LimitedSocket extends DatabaseSocket {
+  private static class LimitedSocket extends Socket {
     /// The read timeout, or 0 for none.
     volatile long silentNanos;
 

@@ -4,9 +4,6 @@ import io.querator.storage.alarm.LimitedSockets;
 import io.querator.storage.sql.Connector;
 import io.querator.storage.sql.Hosts;
 import io.querator.storage.sql.SqlLogins;
-import io.querator.storage.url.DatabaseAddresses;
-import java.net.InetAddress;
-import java.net.InetSocketAddress;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.util.Properties;
@@ -142,29 +139,11 @@ final class MysqlConnector implements Connector {
     if (sslMode.equals("disable")) {
       all.putIfAbsent("allowPublicKeyRetrieval", "true");
     }
-    // The driver verifies a certificate against the host in its URL, which must then be the name.
-    String server = sslMode.equals("verify-full") ? host : nameOrLastAddress(host);
-    Connection connection = driver.connect("jdbc:mariadb://" + server + "/", all);
+    Connection connection = driver.connect("jdbc:mariadb://" + host + "/", all);
     if (connection == null) {
       throw new SQLException("the driver does not accept " + host, "08001");
     }
     return connection;
-  }
-
-  /// The driver fails before it creates a socket if a name does not resolve, so [LimitedSockets]
-  /// can only note the address.
-  private static String nameOrLastAddress(String host) {
-    if (host.startsWith("[")) {
-      return host;
-    }
-    String name = host.split(":", 2)[0];
-    InetSocketAddress found = new InetSocketAddress(name, 0);
-    InetAddress last = found.isUnresolved() ? DatabaseAddresses.orLast(found).getAddress() : null;
-    if (last == null) {
-      return host;
-    }
-    String address = last.getHostAddress();
-    return (address.contains(":") ? "[" + address + "]" : address) + host.substring(name.length());
   }
 
   /// Returns " as USER" for error messages, or an empty string.

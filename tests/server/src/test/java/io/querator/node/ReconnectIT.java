@@ -28,6 +28,11 @@ import org.junit.jupiter.params.provider.EnumSource;
 
 /// How a node's process finds its database again.
 final class ReconnectIT {
+  private static final String QUEUE = "{\"queue_name\": \"mail\"}";
+  private static final String ITEM =
+      "{\"queue_name\": \"mail\", \"request_timeout\": \"2s\", \"items\": [{\"utf8\": \"a\"}]}";
+  private static final Duration LONGER_THAN_THE_CACHE = Duration.ofSeconds(4);
+
   @TempDir private Path directory;
 
   @Test
@@ -54,10 +59,12 @@ final class ReconnectIT {
     }
   }
 
+  /// The server behind a deleted name may be an old primary that has been replaced.
   @ParameterizedTest
   @EnumSource
   @Tag("long")
-  void usesTheLastAddressWhileDnsIsDown(TextDatabase.Kind kind) throws IOException {
+  void keepsItsConnectionsButOpensNoneWhileTheNameDoesNotResolve(TextDatabase.Kind kind)
+      throws IOException {
     Path hosts = Files.writeString(directory.resolve("hosts"), "127.0.0.1 database.test\n");
     List<String> flags = new ArrayList<>(kind.fresh().flags());
     String url = flags.stream().filter(flag -> flag.contains("://")).findFirst().orElseThrow();
@@ -71,19 +78,25 @@ final class ReconnectIT {
               flags.toArray(String[]::new))) {
         node.awaitReady();
 
-        Files.writeString(hosts, "");
-        proxy.cutAll();
-        // The outage lasts longer than a lookup is cached.
-        await()
-            .atMost(Duration.ofMinutes(2))
-            .during(Duration.ofSeconds(3))
-            .until(() -> node.get("/health").statusCode() == 503);
-        proxy.restore();
+        awaitAcknowledged(node, "/v1/queues.put", QUEUE);
+        awaitAcknowledged(node, "/v1/queue.produce", ITEM);
 
+        Files.writeString(hosts, "");
         await()
             .atMost(Duration.ofMinutes(1))
-            .until(() ->
-                node.post("/v1/queues.put", "{\"queue_name\": \"mail\"}").statusCode() == 200);
+            .during(LONGER_THAN_THE_CACHE)
+            .until(() -> node.post("/v1/queue.produce", ITEM).statusCode() == 200);
+
+        proxy.cutAll();
+        proxy.restore();
+        await()
+            .atMost(Duration.ofMinutes(1))
+            .during(LONGER_THAN_THE_CACHE)
+            .failFast(() -> node.post("/v1/queue.produce", ITEM).statusCode() == 200)
+            .until(() -> node.get("/health").statusCode() == 503);
+
+        Files.writeString(hosts, "127.0.0.1 database.test\n");
+        awaitAcknowledged(node, "/v1/queue.produce", ITEM);
       }
     }
   }
@@ -104,12 +117,13 @@ final class ReconnectIT {
       node.awaitOutput("the storage cannot be used");
       postgres.start();
       node.awaitOutput("the storage can be used again");
-      await()
-          .atMost(Duration.ofMinutes(1))
-          .until(
-              () -> node.post("/v1/queues.put", "{\"queue_name\": \"mail\"}").statusCode() == 200);
+      awaitAcknowledged(node, "/v1/queues.put", QUEUE);
 
       assertThat(node.output()).doesNotContain("maxLifetime");
     }
+  }
+
+  private static void awaitAcknowledged(NodeProcess node, String path, String request) {
+    await().atMost(Duration.ofMinutes(1)).until(() -> node.post(path, request).statusCode() == 200);
   }
 }

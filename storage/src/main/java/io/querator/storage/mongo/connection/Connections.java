@@ -20,7 +20,6 @@ import io.querator.storage.login.LoginBackoff;
 import io.querator.storage.mongo.Collections;
 import io.querator.storage.mongo.Documents;
 import io.querator.storage.mongo.MongoSettings;
-import io.querator.storage.url.DatabaseAddresses;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -139,7 +138,6 @@ public final class Connections implements AutoCloseable {
             .applyToServerSettings(
                 server -> server.heartbeatFrequency(HEARTBEAT_SECONDS, TimeUnit.SECONDS))
             .applyConnectionString(url)
-            .inetAddressResolver(DatabaseAddresses::lookUp)
             .retryWrites(false)
             .writeConcern(durable)
             .readPreference(ReadPreference.primary())
