@@ -1,8 +1,8 @@
-import { once } from "node:events";
 import { setTimeout as sleep } from "node:timers/promises";
-import { Worker as Thread } from "node:worker_threads";
+import { Worker as Thread, type WorkerOptions } from "node:worker_threads";
 import { FOREIGN_ANSWER, QueratorError } from "../base/errors.js";
 import type { Warn } from "../base/log.js";
+import { startThread } from "../base/threads.js";
 import { backoffMs, Connection } from "../transport/connection.js";
 import { directTransport, hasCustomDispatcher, type Transport } from "../transport/http.js";
 import type { Settings } from "../transport/settings.js";
@@ -38,19 +38,18 @@ export async function launch(plan: Plan, report: (report: Report) => void, stopp
 }
 
 async function onThread(plan: Plan, report: (report: Report) => void): Promise<Send> {
-  const workerData: ThreadData = { plan, cas: defaultCas(plan.settings) };
-  const thread = new Thread(new URL("./loop-thread.js", import.meta.url), { workerData, execArgv: [] });
-  thread.on("message", (reports: Report[]) => {
+  const data: ThreadData = { plan, cas: defaultCas(plan.settings) };
+  const create = (options: WorkerOptions) => new Thread(new URL("./loop-thread.js", import.meta.url), options);
+  const { thread, port } = await startThread(create, data, (reports: Report[], thread) => {
     for (const each of reports) {
       if (each.type === "ended") void thread.terminate();
       report(each);
     }
   });
-  await once(thread, "message");
   thread.on("error", (error: Error) =>
     report({ type: "ended", failure: { message: `the worker's thread failed: ${error.stack}` } }),
   );
-  return (command) => thread.postMessage(command);
+  return (command) => port.postMessage(command);
 }
 
 /**

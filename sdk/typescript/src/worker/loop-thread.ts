@@ -1,18 +1,21 @@
 // The entry point of the work loop's thread.
-import { parentPort, workerData } from "node:worker_threads";
+import { workerData } from "node:worker_threads";
+import type { ThreadInput } from "../base/threads.js";
 import { trustCas } from "../transport/tls.js";
 import { BatchLoop } from "./batches/batch-loop.js";
 import type { Command, Report, ThreadData } from "./loop-protocol.js";
 import { WorkLoop } from "./work-loop.js";
 
+const { port, data } = workerData as ThreadInput<ThreadData>;
+
 // All reports of one turn of the event loop travel in one message.
 const reports: Report[] = [];
-const flush = () => parentPort?.postMessage(reports.splice(0));
+const flush = () => port.postMessage(reports.splice(0));
 
-const { plan, cas } = workerData as ThreadData;
+const { plan, cas } = data;
 if (cas) trustCas(cas);
 const loop = new (plan.batches ? BatchLoop : WorkLoop)(plan, (report) => {
   if (reports.push(report) === 1) setImmediate(flush);
 });
-parentPort?.on("message", (command: Command) => loop.receive(command));
+port.on("message", (command: Command) => loop.receive(command));
 void loop.run();

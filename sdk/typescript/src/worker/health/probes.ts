@@ -1,8 +1,9 @@
 import { once } from "node:events";
 import { createServer } from "node:http";
 import type { AddressInfo } from "node:net";
-import { Worker as Thread } from "node:worker_threads";
+import { Worker as Thread, type WorkerOptions } from "node:worker_threads";
 import type { Warn } from "../../base/log.js";
+import { startThread } from "../../base/threads.js";
 import { Health } from "./state.js";
 
 const PORT_MAX = 65_535;
@@ -32,9 +33,9 @@ export function addressOf(health: number | string): Address {
 /** Serves the probes from a thread of their own, so that they are answered while a handler blocks the event loop. */
 export async function startProbes(settings: ProbeSettings, warn: Warn): Promise<Probes> {
   try {
-    const thread = new Thread(new URL("./thread.js", import.meta.url), { workerData: settings, execArgv: [] });
-    const [port] = (await once(thread, "message")) as [number];
-    return { port, close: () => thread.terminate() };
+    const create = (options: WorkerOptions) => new Thread(new URL("./thread.js", import.meta.url), options);
+    const { thread, first } = await startThread<number>(create, settings);
+    return { port: first, close: () => thread.terminate() };
   } catch (error) {
     // If the address is at fault, this fails too. Otherwise, a bundler has left out the thread's file.
     const probes = await serveProbes(settings);

@@ -1,5 +1,7 @@
 // The entry point of the thread that answers health probes.
-import { parentPort, workerData } from "node:worker_threads";
+import { workerData } from "node:worker_threads";
+import type { ThreadInput } from "../../base/threads.js";
 import { serveProbes, type ProbeSettings } from "./probes.js";
 
-void serveProbes(workerData as ProbeSettings).then(({ port }) => parentPort?.postMessage(port));
+const { port, data } = workerData as ThreadInput<ProbeSettings>;
+void serveProbes(data).then((probes) => port.postMessage(probes.port));

@@ -5,6 +5,7 @@ import { fileURLToPath } from "node:url";
 import { maskFor } from "../../base/credentials.js";
 import { atMost } from "../../base/durations.js";
 import { aboutJob, type Log } from "../../base/log.js";
+import { isObject } from "../../base/objects.js";
 import { describe, withStackTrace } from "../../base/verdicts.js";
 import type { CancelReason } from "../../steps/item.js";
 import { limited, routeOf, type RouteInfo } from "../../steps/retries.js";
@@ -79,7 +80,9 @@ export class Child {
     if (this.#process.pid === undefined) return;
     this.#watchdog = this.#process.stdio[WATCHDOG_FD] as Socket;
     this.#watchdog.resume().on("error", () => this.#kill());
-    this.#process.on("message", (message: Envelope | null) => message?.querator && this.#receive(message.querator));
+    this.#process.on("message", (message: Envelope | null) =>
+      message?.querator ? this.#receive(message.querator) : passToWatcher(message),
+    );
     this.#process.stderr!.on("data", (data: Buffer) => {
       process.stderr.write(data);
       this.#evidence.stderr = `${this.#evidence.stderr ?? ""}${data.toString()}`.slice(-STDERR_CHARACTERS_MAX);
@@ -252,6 +255,12 @@ export class Child {
     const advice = (cause as NodeJS.ErrnoException | undefined)?.code === "EADDRINUSE" ? PORT_ADVICE : "";
     return new Error(`${subject} ${how}${advice}`, cause === undefined ? {} : { cause });
   }
+}
+
+/** Under `node --watch`, a child reports the files that it loads. The watcher needs them, since only children may load them. */
+function passToWatcher(message: unknown): void {
+  const isReport = isObject(message) && ("watch:import" in message || "watch:require" in message);
+  if (isReport && process.connected) process.send?.(message);
 }
 
 function inheritedFlags(): string[] {

@@ -1,9 +1,9 @@
 // The entry point of a child process. It runs one job at a time, and reaches the nodes through its worker.
 import type { ChildProcess } from "node:child_process";
 import { subscribe } from "node:diagnostics_channel";
-import { once } from "node:events";
 import { setImmediate as nextTurn } from "node:timers/promises";
 import { Worker as Thread } from "node:worker_threads";
+import { startThread } from "../../base/threads.js";
 import { LocalExecutor, type Execution, type WorkerLinks } from "../handler-runner.js";
 import type { Start } from "../loop-protocol.js";
 import { importHandlers, routerOf, type HandlerModule } from "./handler-module.js";
@@ -54,8 +54,11 @@ async function receive(message: ToChild): Promise<void> {
 
 async function load(settings: ChildSettings): Promise<void> {
   // Without the rest of the environment, the thread does not load the modules that NODE_OPTIONS names.
-  const options = { workerData: WATCHDOG_FD, execArgv: [], env: { [MARK_VARIABLE]: mark } };
-  const watching = once(new Thread(new URL("./watchdog.js", import.meta.url), options), "message");
+  const env = { [MARK_VARIABLE]: mark };
+  const watching = startThread(
+    (options) => new Thread(new URL("./watchdog.js", import.meta.url), { ...options, env }),
+    WATCHDOG_FD,
+  );
   const [exported] = await Promise.all([importHandlers(settings.module), watching]);
   const router = routerOf(exported, settings);
   loaded = { settings, exported, executor: new LocalExecutor(router, settings, links) };
