@@ -1,6 +1,7 @@
 // A load balancer that sends some connections to a lost machine.
 import assert from "node:assert/strict";
 import { execFileSync } from "node:child_process";
+import dns from "node:dns";
 import { once } from "node:events";
 import { connect, Socket } from "node:net";
 import { describe, test } from "node:test";
@@ -9,15 +10,15 @@ import { Client } from "querator";
 import { listen, until } from "../support.js";
 
 /** Returns the port of a listener with a full backlog, which drops every SYN. Its thread is blocked. */
-async function lostMachine(t) {
+async function lostMachine(t, address = { host: "127.0.0.1", port: 0 }) {
   const source = `
-    const server = require("node:net").createServer().listen({ host: "127.0.0.1", port: 0, backlog: 1 }, () => {
+    const server = require("node:net").createServer().listen(${JSON.stringify({ ...address, backlog: 1 })}, () => {
       require("node:worker_threads").parentPort.postMessage(server.address().port);
       Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0);
     });`;
   const thread = new Worker(source, { eval: true });
   const [port] = await once(thread, "message");
-  const queued = [connect(port, "127.0.0.1"), connect(port, "127.0.0.1")];
+  const queued = [connect(port, address.host), connect(port, address.host)];
   t.after(() => (queued.forEach((each) => each.destroy()), thread.terminate()));
   await Promise.all(queued.map((each) => once(each, "connect")));
   return port;
@@ -55,6 +56,18 @@ describe("connecting", { skip: process.platform !== "linux" && "relies on the si
     const attempts = route(t, await lostMachine(t), await refusingMachine(t), port);
     await new Client(url.replace("127.0.0.1", "localhost"), { timeoutMs: 9000 }).call("queues.create");
     assert.deepEqual([destroyed(attempts), requests], [[true, true, false], ["/v1/queues.create"]]);
+  });
+
+  test("a name's next address is tried if its first is silent", async (t) => {
+    const { port, requests } = await healthyMachine(t);
+    await lostMachine(t, { host: "127.0.0.2", port });
+    const addresses = ["127.0.0.2", "127.0.0.1"].map((address) => ({ address, family: 4 }));
+    const lookup = t.mock.method(dns, "lookup", (_, { all }, found) =>
+      setImmediate(() => (all ? found(null, addresses) : found(null, addresses[0].address, 4))),
+    );
+    t.mock.method(globalThis, "setInterval", () => undefined); // Only the first attempt can connect now.
+    await new Client(`http://localhost:${port}`, { timeoutMs: 9000 }).call("queues.create");
+    assert.deepEqual([lookup.mock.callCount(), requests], [1, ["/v1/queues.create"]]);
   });
 
   test("a later attempt wins with TLS", async (t) => {
