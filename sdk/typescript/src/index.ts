@@ -40,6 +40,7 @@ export {
   type Counts,
   type Verdict,
 } from "./base/verdicts.js";
+export { retryAfterMs } from "./base/retry-after.js";
 export {
   withBytes,
   withSchema,

@@ -15,6 +15,7 @@ const MORE_FRAMES = "\n    ...";
 const PRINTED_LEVELS = 3;
 /** What a node keeps of an error. */
 export const ERROR_BYTES_MAX = 2000;
+const HOLD_MS_MIN = 1000;
 const HOLD_MS_MAX = 3_600_000;
 
 /** The errors that were made with `hold`. A member could clash with those of subclasses. */
@@ -41,9 +42,9 @@ export class GiveBack extends Error {
   override name = "GiveBack";
 
   /**
-   * With `hold`, the item's partition delivers nothing to any worker during the delay, but for an hour at most. Use it
-   * when a provider answers 429. It needs nodes of version 0.8.0. The hold ends early if the partition moves to
-   * another node, or if its owner restarts.
+   * With `hold`, the item's partition delivers nothing to any worker during the delay, but for at least a second and at
+   * most an hour. Use it with `retryAfterMs` when a provider answers 429. It needs nodes of version 0.8.0. The hold ends
+   * early if the partition moves to another node, or if its owner restarts.
    */
   constructor(
     readonly delayMs = 0,
@@ -120,6 +121,8 @@ export interface Verdict {
   delayMs?: number;
   /** The release also holds the deliveries of the item's partition. */
   hold?: true;
+  /** @internal For how long, if that is less than `delayMs`. */
+  holdMs?: number;
   error?: string;
   /** What the handler threw, if it failed. */
   cause?: unknown;
@@ -259,8 +262,14 @@ export function attempt<R>(read: () => R): R | undefined {
 }
 
 /** For how long a verdict holds the deliveries of its partition. */
-export function holdMsOf({ hold, delayMs = 0 }: Verdict): number {
-  return hold ? Math.min(delayMs, HOLD_MS_MAX) : 0;
+export function holdMsOf({ hold, delayMs = 0, holdMs = delayMs }: Verdict): number {
+  return hold ? Math.min(Math.max(holdMs, HOLD_MS_MIN), HOLD_MS_MAX) : 0;
+}
+
+/** Makes a release hold its partition for at least `holdMs`. */
+export function withHold(verdict: Verdict, holdMs: number): Verdict {
+  if (verdict.action !== "release" || holdMs <= holdMsOf(verdict)) return verdict;
+  return { ...verdict, hold: true, ...((verdict.delayMs ?? 0) > holdMs ? { holdMs } : { delayMs: holdMs }) };
 }
 
 /** The call that carries a verdict. */

@@ -44,6 +44,8 @@ export class StepContext {
   readonly rejections = new WeakSet<object>();
   /** Whether the rules of 0.6 apply. */
   readonly isCurrent: boolean;
+  /** The longest hold that a step has asked for. The attempt may end with what a concurrent step has thrown. */
+  holdMs = 0;
   #warnedOfCancel = false;
 
   constructor(

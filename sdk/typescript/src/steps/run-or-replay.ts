@@ -1,6 +1,6 @@
 import type { Checkpoint } from "../base/messages.js";
 import { checkOptions } from "../base/option-checks.js";
-import { Reject } from "../base/verdicts.js";
+import { holdMsOf, Reject, verdictOf } from "../base/verdicts.js";
 import { Shape, VALUE_OPTIONS, type ValueOptions } from "../values/declared-types.js";
 import type { StepContext } from "./attempt-state.js";
 import { overridesHandler, Unreadable } from "./endings.js";
@@ -146,6 +146,7 @@ export class Effects {
     } catch (thrown) {
       if (branches.isHalt(thrown)) throw thrown;
       this.#checkNotInterrupted(call.name);
+      this.context.holdMs = Math.max(this.context.holdMs, holdMsOf(verdictOf(thrown)));
       return { value: await errors.stepFailed(call, thrown, attempts), rejected: true };
     }
     this.#checkNotInterrupted(call.name);

@@ -3,7 +3,7 @@ import { runAsCurrent, type CurrentJob } from "../base/current-job.js";
 import { keepsNothing, QueratorError } from "../base/errors.js";
 import type { FailedJob, QueueLeaseItem, QueuePartsResponse } from "../base/messages.js";
 import { Done, Split } from "../base/outputs.js";
-import { attempt, describe, verdictOf, type Verdict } from "../base/verdicts.js";
+import { attempt, describe, verdictOf, withHold, type Verdict } from "../base/verdicts.js";
 import { warnOnce } from "../base/warnings.js";
 import type { MakeCall } from "../client/queue-declaration.js";
 import { StepContext, type StepLinks } from "../steps/attempt-state.js";
@@ -164,7 +164,7 @@ export class Attempt implements CurrentJob {
 
   /** Applies the task's own rules for retries. */
   verdictOf(thrown: unknown): Verdict {
-    const verdict = verdictOf(thrown, this.mask);
+    const verdict = withHold(verdictOf(thrown, this.mask), this.#steps.context?.holdMs ?? 0);
     const route = this.router.find(this.item);
     // A failed write, or an error of a step with attempts of its own, is always retried.
     if ("cause" in verdict && !this.#steps.hasHaltedWith(thrown) && route?.retries?.(thrown) === false)

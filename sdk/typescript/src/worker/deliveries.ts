@@ -1,7 +1,9 @@
+import { sharedTime } from "../base/durations.js";
 import { endsWorker, QueratorError } from "../base/errors.js";
 import { aboutJob } from "../base/log.js";
 import type { Counts, Verdict } from "../base/verdicts.js";
 import type { Connection } from "../transport/connection.js";
+import type { Holds } from "./holds.js";
 import { Inbox } from "./inbox.js";
 import type { Lease, LeaseKeeper } from "./lease-extension.js";
 import type { DeliveryCommand, Plan, Report, Result } from "./loop-protocol.js";
@@ -35,6 +37,7 @@ interface Dependencies {
   refiller: Refiller;
   monitor: Monitor;
   limits: QueueLimits;
+  holds: Holds;
 }
 
 /** Keeps the leases of items, passes the items to the main thread, and reports the results to the nodes. */
@@ -45,11 +48,12 @@ export class Deliveries {
   readonly #inbox: Inbox;
   readonly #runs: Runs;
   readonly #limits: QueueLimits;
+  readonly #holds: Holds;
   #delivered = 0;
 
   constructor(
     plan: Plan,
-    { connection, keeper, refiller, monitor, limits }: Dependencies,
+    { connection, keeper, refiller, monitor, limits, holds }: Dependencies,
     private readonly report: (report: Report) => void,
     private readonly fail: (error: unknown) => void,
   ) {
@@ -57,6 +61,7 @@ export class Deliveries {
     this.#inbox = new Inbox(this.#slots);
     this.#runs = new Runs(plan, this.#slots, monitor, report);
     this.#limits = limits;
+    this.#holds = holds;
     this.#keeper = keeper;
     this.#settler = new Settler(connection, (message, values) => report({ type: "warn", message, values }), refiller);
   }
@@ -94,17 +99,22 @@ export class Deliveries {
     const key = this.#delivered++ * this.#slots.count + slot;
     const { queue, partition, item } = lease;
     const handled = this.#inbox.expect(key);
-    this.report({ type: "start", key, queue, partition, item });
-    return { handled, removed: this.#finish(key, lease, this.#runs.watch(key, lease, handled)) };
+    this.report({ type: "start", key, queue, partition, item, startBy: sharedTime(lease.deadline) });
+    const removed = this.#finish(key, lease, this.#runs.watch(key, lease, handled));
+    // This reaction precedes those of the caller, which start other items.
+    void handled.then(({ verdict }) => this.#holds.note(lease, verdict, removed));
+    return { handled, removed };
   }
 
   /** Settles an item whose handler was not started, and counts it. By default, it is released. */
   async skip(lease: Lease, outcome = Promise.resolve(RELEASE)): Promise<void> {
+    await this.#holds.covering(lease);
     await this.#finish(undefined, lease, outcome);
   }
 
   /** Releases an item behind another of its group. If the node has already taken it back, it has a new id and stays. */
   async drop(lease: Lease): Promise<void> {
+    await this.#holds.covering(lease);
     this.#keeper.drop(lease);
     try {
       if (!lease.lost) await this.#settler.settle(lease, RELEASE);

@@ -13,10 +13,14 @@ const YOUNG_MS = 200;
 const SHORT_LEASE_MS = 3000;
 const PROGRESS_MS = 1000;
 
+type Arrival = Pick<Lease, "queue" | "partition" | "cancellable" | "askedAt" | "receivedAt">;
+
 /** An item that the worker holds. Times are by `performance.now()`, so a wrong clock does no harm. */
 export class Lease {
   /** How long to wait for one node, so that there is time to ask another. */
   readonly patienceMs: number;
+  /** When its lease call began. */
+  readonly askedAt: number;
   readonly receivedAt: number;
   readonly queue: string;
   readonly partition: number;
@@ -42,10 +46,11 @@ export class Lease {
   #interrupted?: PromiseWithResolvers<CancelReason | "revoked">;
 
   constructor(
-    { queue, partition, cancellable, receivedAt }: Pick<Lease, "queue" | "partition" | "cancellable" | "receivedAt">,
+    { queue, partition, cancellable, askedAt, receivedAt }: Arrival,
     readonly item: QueueLeaseItem,
     left: number,
   ) {
+    this.askedAt = askedAt;
     this.receivedAt = receivedAt;
     this.queue = queue;
     this.partition = partition;
@@ -59,20 +64,24 @@ export class Lease {
     return (this.#interrupted ??= Promise.withResolvers());
   }
 
+  /** It reads the clock, because after a pause of the process, the timer that sets `lost` may not have run yet. */
   get mayStart(): boolean {
-    return !this.lost && this.cancelMessage === undefined;
+    return !this.lost && this.cancelMessage === undefined && performance.now() < this.deadline;
   }
 }
 
+/** The call has taken `waitedMs`, and its answer may have been waiting in this process for the last `unreadMs` of that. */
 export function leasesOf(
   queue: string,
   { partition = 0, items = [], cancellable = false }: QueueLeaseResponse,
+  { waitedMs, unreadMs }: { waitedMs: number; unreadMs: number },
 ): Lease[] {
-  const common = { queue, partition, cancellable, receivedAt: performance.now() };
+  const receivedAt = performance.now();
+  const common = { queue, partition, cancellable, askedAt: receivedAt - waitedMs, receivedAt };
   let left = 0;
   return items.map((item, index) => {
     if (item.lease_left !== items[index - 1]?.lease_left) left = parseDuration(item.lease_left);
-    return new Lease(common, item, left);
+    return new Lease(common, item, left - Math.min(unreadMs, waitedMs));
   });
 }
 
@@ -111,7 +120,9 @@ export class LeaseKeeper {
     this.#checks = new CancelChecks(connection, (lease, answer) => this.#note(lease, answer));
   }
 
+  /** A lease that has run out on its way here is not watched, so that it does not count as lost before it is released. */
   hold(lease: Lease): void {
+    if (lease.deadline <= lease.receivedAt) return;
     if (lease.deadline - lease.receivedAt < SHORT_LEASE_MS) return this.#watch(lease);
     lease.youngIndex = this.#young.push(lease) - 1;
     this.#youngTimer ??= setTimeout(() => this.#watchYoung(YOUNG_MS), YOUNG_MS);

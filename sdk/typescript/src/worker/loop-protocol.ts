@@ -76,8 +76,8 @@ export type BatchCommand =
   | { type: "called"; key: number; result: CallResult; traceparent?: string };
 
 export type BatchReport =
-  /** Only the first call of a batch carries its items. */
-  | { type: "call"; key: number; indexes: number[]; batch?: Delivered }
+  /** Only the first call of a batch carries its items. `startBy` is as in `Start`, for the lease that ends first. */
+  | { type: "call"; key: number; indexes: number[]; startBy: number; batch?: Delivered }
   /** Without an index, it applies to all items of the call. */
   | { type: "cancel-call"; key: number; reason: CancelReason; index?: number }
   /** Items that never had a call have no slot. */
@@ -97,6 +97,8 @@ export interface Start {
   queue: string;
   partition: number;
   item: QueueLeaseItem;
+  /** When the lease ends unless it is extended, as a `sharedTime`. The report of a lost lease can come too late. */
+  startBy: number;
 }
 
 export type Report =

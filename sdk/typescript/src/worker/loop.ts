@@ -3,6 +3,7 @@ import { atMost } from "../base/durations.js";
 import { endsWorker, type QueratorError } from "../base/errors.js";
 import type { Warn } from "../base/log.js";
 import { Connection } from "../transport/connection.js";
+import { Holds } from "./holds.js";
 import { LeaseKeeper } from "./lease-extension.js";
 import type { Command, Failure, Plan, Report } from "./loop-protocol.js";
 
@@ -14,6 +15,7 @@ const LAST_CALLS_MS = 4000;
 export abstract class Loop {
   protected readonly connection: Connection;
   protected readonly keeper: LeaseKeeper;
+  protected readonly holds = new Holds();
   protected readonly graceOver = Promise.withResolvers<void>();
   protected readonly warn: Warn = (message, values) => this.report({ type: "warn", message, values });
   /** How many promises that were passed to `spawn` have not ended. */

@@ -11,11 +11,13 @@ import { mainThreadStack } from "./main-stack.js";
 const PING_MS = 500;
 /** Intervals are counted instead of time, so a pause of the whole process does not look like a blocked event loop. */
 const BLOCKED_INTERVALS = 4;
+/** If this thread has done nothing for that long, it was paused. It then has as long to read the answers that are waiting. */
+const PAUSE_MS = 2 * PING_MS;
 const BLOCKED_WARNING_MS = 60_000;
 const UNREACHABLE_MS = 10_000;
 const STDERR = 2;
 
-/** Notices a blocked event loop, stuck handlers and failing lease calls, and reports them in the log and the probes. */
+/** Notices pauses, a blocked event loop, stuck handlers and failing lease calls, and informs the log and the probes. */
 export class Monitor {
   readonly #health: Health;
   readonly #timer = setInterval(() => this.#tick(), PING_MS);
@@ -26,6 +28,8 @@ export class Monitor {
   readonly #stuck = new Map<Lease, number>();
   #warnedAt = -Infinity;
   #failedAt = -Infinity;
+  #awakeAt = performance.now();
+  #pause = { from: -Infinity, to: -Infinity };
   #closed = false;
 
   /** `changed` is called when `blocked` changes, or a handler becomes stuck. */
@@ -43,6 +47,12 @@ export class Monitor {
 
   get stuck(): number {
     return this.#stuck.size;
+  }
+
+  /** For how long an answer that is read now may have been waiting, because this thread or the whole process was paused. */
+  unreadMs(): number {
+    const now = this.#noteAwake();
+    return now - this.#pause.to < PAUSE_MS ? now - this.#pause.from : 0;
   }
 
   /** The main thread has answered a ping. */
@@ -108,7 +118,14 @@ export class Monitor {
     return this.#answer !== answer;
   }
 
+  #noteAwake(): number {
+    const now = performance.now();
+    if (now - this.#awakeAt > PAUSE_MS) this.#pause = { from: this.#awakeAt, to: now };
+    return (this.#awakeAt = now);
+  }
+
   #tick(): void {
+    this.#noteAwake();
     if (++this.#silence === 0) this.report({ type: "ping" });
     this.#publish();
     if (this.#silence !== BLOCKED_INTERVALS) return;

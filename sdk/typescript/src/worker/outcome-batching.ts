@@ -130,7 +130,7 @@ export function laneOf({ lease, verdict, output }: Settlement): string {
   const targets =
     output && (output.then?.length ?? 0) && JSON.stringify([...new Set(output.then!.map((each) => each.queue_name))]);
   const variant =
-    verb === "release" ? `${verdict.delayMs} ${verdict.hold}` : verb === "split" ? lease.item.id : targets;
+    verb === "release" ? `${verdict.delayMs} ${holdMsOf(verdict)}` : verb === "split" ? lease.item.id : targets;
   return `${verb} ${lease.queue} ${lease.partition} ${variant}`;
 }
 

@@ -39,7 +39,7 @@ export class WorkLoop extends Loop {
 
   constructor(plan: Plan, report: (report: Report) => void) {
     super(plan, report);
-    const { connection, keeper } = this;
+    const { connection, keeper, holds } = this;
     const refiller: Refiller = {
       gather: async () => {
         await nextTurn();
@@ -53,7 +53,7 @@ export class WorkLoop extends Loop {
       this.changed();
     });
     const limits = new QueueLimits(plan, connection);
-    const dependencies = { connection, keeper, refiller, monitor: this.#monitor, limits };
+    const dependencies = { connection, keeper, refiller, monitor: this.#monitor, limits, holds };
     this.#deliveries = new Deliveries(plan, dependencies, report, (error) => this.fail(error));
     this.#prefetch = new Prefetch(plan, () => !plan.prefetchesByDefault || limits.allowPrefetch());
     this.#intake = new Intake(plan, connection, this.#prefetch, {
@@ -113,8 +113,12 @@ export class WorkLoop extends Loop {
     return this.#canRun && !this.#isolated;
   }
 
+  #isStartable(lease: Lease): boolean {
+    return lease.mayStart && !this.holds.covering(lease);
+  }
+
   #accept(queue: string, answer: QueueLeaseResponse, waitedMs: number): void {
-    const leases = leasesOf(queue, answer);
+    const leases = leasesOf(queue, answer, { waitedMs, unreadMs: this.#monitor.unreadMs() });
     const links = leases.map((lease) => lease.item.headers ?? {});
     const operation = { queue, type: "receive", parent: {}, links, count: links.length, agoMs: waitedMs } as const;
     this.report({ type: "span", operation });
@@ -131,7 +135,7 @@ export class WorkLoop extends Loop {
     if (!mayStart) this.#prefetch.releaseAll();
     while (this.#waiting.length > 0 && (this.#intake.free > 0 || !mayStart)) {
       const group = this.#waiting.shift()!;
-      this.spawn(mayStart && group[0]!.mayStart ? this.#work(group) : this.#release(group));
+      this.spawn(mayStart && this.#isStartable(group[0]!) ? this.#work(group) : this.#release(group));
     }
     this.#releaseOverdue();
   }
@@ -154,7 +158,7 @@ export class WorkLoop extends Loop {
     this.#intake.free--;
     if (!this.#prefetch.tryEnter(group[0] === this.#isolated)) {
       const entered = await this.#prefetch.wait();
-      if (!entered || !this.#mayStart || !group[0]!.mayStart) {
+      if (!entered || !this.#mayStart || !this.#isStartable(group[0]!)) {
         if (entered) this.#prefetch.leave();
         await this.#release(group);
         this.#intake.free++;
@@ -168,7 +172,7 @@ export class WorkLoop extends Loop {
       delivery = this.#deliveries.deliver(group.shift()!, slot);
       // A prefetched item need not wait until a node has this result.
       if (group.length === 0) void delivery.handled.then(leave);
-    } while ((await delivery.removed) && group[0]?.mayStart && this.#mayStart);
+    } while ((await delivery.removed) && group[0] && this.#isStartable(group[0]) && this.#mayStart);
     if (group.length > 0) {
       void delivery.handled.then(leave);
       await Promise.all(group.map((lease) => this.#deliveries.drop(lease)));
@@ -191,7 +195,7 @@ export class WorkLoop extends Loop {
     this.#assign();
     await this.#intake.hangUp();
     await this.#settledOrStopping();
-    this.spawn(!this.#canRun || !lease.mayStart ? this.#release([lease]) : this.#work([lease]));
+    this.spawn(!this.#canRun || !this.#isStartable(lease) ? this.#release([lease]) : this.#work([lease]));
     await this.#settledOrStopping();
   }
 

@@ -1,4 +1,5 @@
 import { setImmediate } from "node:timers";
+import { hasPassed } from "../base/durations.js";
 import { aboutJob, type Warn } from "../base/log.js";
 import { checkOptions } from "../base/option-checks.js";
 import type { Carrier } from "../base/trace-context.js";
@@ -231,7 +232,8 @@ export class Worker<T = unknown> {
     this.#unstarted--;
     // The flag overtakes a `cancel` message that is still unread.
     if (this.#slots.setFlag(key, STARTED) & CANCELLED) held.cancelled = true;
-    if (!this.#life.stopping.aborted && !held.cancelled) held.execution = (this.#pool ?? this.#local).execute(start);
+    const mayStart = !this.#life.stopping.aborted && !held.cancelled && !hasPassed(start.startBy);
+    if (mayStart) held.execution = (this.#pool ?? this.#local).execute(start);
     const { result: ended, trace: parent = {}, failure } = (await held.execution?.ended) ?? NOT_STARTED;
     const { verdict, output, stack } = ended;
     const settle = ({ traceparent }: Carrier) => {

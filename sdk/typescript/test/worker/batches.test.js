@@ -7,45 +7,11 @@ import { localNode } from "querator/testing";
 import { BatchCalls, RELEASED } from "../../dist/worker/batches/batch-calls.js";
 import { BatchFilling } from "../../dist/worker/batches/batch-filling.js";
 import { BatchRecovery } from "../../dist/worker/batches/batch-recovery.js";
-import { nodeTest, recorder, refusal, tapped, until } from "../support.js";
+import { ids, scripted, settled, start } from "../scripted-node.js";
+import { nodeTest, refusal, tapped, until } from "../support.js";
 
 const LONG_WAIT_MS = 300_000;
 const numbers = (count) => Array.from({ length: count }, (_, index) => ({ payload: index + 1 }));
-const ids = (items) => items.map(({ id }) => id).join(" ");
-const settled = ({ counts }) => Object.values(counts).reduce((sum, count) => sum + count);
-
-function start(t, queues, handler, options, Type = BatchWorker) {
-  const logger = recorder();
-  const worker = new Type(queues, handler, { logger, signals: false, ...options });
-  void worker.run();
-  t.after(() => worker.stop(0));
-  return { worker, logger };
-}
-
-/**
- * A node that answers the lease calls for each queue with the next list of items, and later with none. `answer` can replace
- * the answer to any other call. `outcomes` lists the calls that settle items.
- */
-function scripted(leases, answer = () => undefined) {
-  const outcomes = [];
-  const { client, calls } = tapped(
-    async (_, number) => {
-      const call = calls[number - 1];
-      call.verb = call.target.split(".").at(-1);
-      if (call.verb === "lease") {
-        const items = await leases[call.queue_name].shift();
-        if (!items) return new Promise((resolve) => setTimeout(resolve, 20, Response.json({})));
-        return Response.json({ items: items.map((item) => ({ lease_left: "10m", ...item })) });
-      }
-      if (["complete", "retry", "release"].includes(call.verb)) {
-        outcomes.push([call.verb, ...(call.ids ?? [ids(call.items)]), call.delay, call.hold].filter(Boolean).join(" "));
-      }
-      return (await answer(call)) ?? Response.json({});
-    },
-    { urls: "http://localhost" },
-  );
-  return { client, calls, outcomes };
-}
 
 test("a batch has one handler, and is due by size, bytes or time", () => {
   const filling = new BatchFilling({ size: 2, waitMs: 100 }, [
@@ -108,8 +74,8 @@ test("outcomes are sent in the order that keeps groups in order, and each item i
     "complete a1 e",
     "retry a2 c",
     "release b 7200000ms 3600000ms",
+    "release d 1000ms",
     "release a3",
-    "release d",
   ]);
   assert.deepEqual(worker.counts, { completed: 2, retried: 1, released: 3, rejected: 1, lost: 0 });
   assert.deepEqual(logger.find(/a batch had failures/), [
@@ -280,7 +246,9 @@ for (const [Type, options] of WORKERS) {
     const { worker, logger } = start(t, "q", handler, { client: node.client, concurrency: 1, ...options }, Type);
     await until(() => settled(worker) === 3);
 
-    const expected = ["a 5ms 5ms", "a 5ms", "b 5ms 5ms", "b 5ms", "c 5ms 5ms"].map((each) => `release ${each}`);
+    const expected = ["a 5ms 1000ms", "a 5ms", "b 5ms 1000ms", "b 5ms", "c 5ms 1000ms"].map(
+      (each) => `release ${each}`,
+    );
     assert.deepEqual([node.outcomes, worker.counts.released], [expected, 2]);
     assert.equal(logger.find(/a node is too old for hold/).length, 1);
   });

@@ -40,7 +40,8 @@ export const NOT_CALLED: CallResult = { type: "not-called", marks: [] };
 
 export interface Member {
   readonly item: QueueLeaseItem;
-  /** False once the lease is lost or the job is cancelled. */
+  readonly partition?: number;
+  /** False once the lease has ended or the job is cancelled. */
   readonly mayStart: boolean;
 }
 
@@ -55,12 +56,15 @@ export class BatchCalls {
   count = 0;
   readonly #outcomes: (ItemOutcome | undefined)[];
   readonly #groups: (string | undefined)[];
+  /** The partitions that the marks of this batch hold. */
+  readonly #held = new Set<Member["partition"]>();
   #timeouts = 0;
 
-  /** `call` gets the indexes of the members for the handler. */
+  /** `call` gets the indexes of the members for the handler. `isHeld` says whether another batch has held an item. */
   constructor(
     private readonly members: readonly Member[],
     private readonly call: (indexes: number[]) => Promise<CallEnding>,
+    private readonly isHeld?: (index: number) => boolean,
   ) {
     this.#outcomes = members.map(() => undefined);
     this.#groups = members.map(({ item }) => groupKey(item));
@@ -75,6 +79,9 @@ export class BatchCalls {
 
   /** Resolves when none of these items is open. */
   async #run(candidates: number[]): Promise<void> {
+    for (const index of candidates) {
+      if (this.#held.has(this.members[index]!.partition) || this.isHeld?.(index)) this.#outcomes[index] ??= RELEASED;
+    }
     this.#releaseBlocked();
     const indexes = candidates.filter((index) => !this.#outcomes[index]);
     if (indexes.length === 0) return;
@@ -82,12 +89,11 @@ export class BatchCalls {
     if (ending.type !== "not-called" && ending.type !== "stopped") this.count++;
     switch (ending.type) {
       case "not-called":
-        for (const [index, outcome] of ending.marks) this.#outcomes[index] = outcome;
+        this.#mark(ending.marks);
         return this.#run(indexes);
       case "returned":
         for (const index of indexes) this.#outcomes[index] = COMPLETED;
-        for (const [index, outcome] of ending.marks) this.#outcomes[index] = outcome;
-        return;
+        return this.#mark(ending.marks);
       case "postponed":
         return this.#closeOpen(ending.outcome);
       case "failed":
@@ -107,6 +113,13 @@ export class BatchCalls {
     const half = Math.ceil(indexes.length / 2);
     await this.#run(indexes.slice(0, half));
     await this.#run(indexes.slice(half));
+  }
+
+  #mark(marks: Marks): void {
+    for (const [index, outcome] of marks) {
+      this.#outcomes[index] = outcome;
+      if (outcome.verdict.hold) this.#held.add(this.members[index]!.partition);
+    }
   }
 
   #closeOpen(outcome: ItemOutcome): void {

@@ -11,7 +11,7 @@ import { QueueLimits } from "../queue-limits.js";
 import { REFUSAL_MS } from "../running-handlers.js";
 import { BatchCalls, RELEASED, type ItemOutcome } from "./batch-calls.js";
 import { BatchFilling } from "./batch-filling.js";
-import { BatchOutcomes } from "./batch-outcomes.js";
+import { BatchOutcomes, type Origin } from "./batch-outcomes.js";
 import { BatchRecovery, isSuspect } from "./batch-recovery.js";
 import { linksOf } from "./batch-runner.js";
 import { RunningCalls, type RunningBatch } from "./running-calls.js";
@@ -104,7 +104,7 @@ export class BatchLoop extends Loop {
   }
 
   #accept(queue: string, answer: QueueLeaseResponse, agoMs: number): void {
-    const leases = leasesOf(queue, answer);
+    const leases = leasesOf(queue, answer, { waitedMs: agoMs, unreadMs: this.#monitor.unreadMs() });
     const links = linksOf(answer.items ?? []);
     this.report({
       type: "span",
@@ -112,7 +112,9 @@ export class BatchLoop extends Loop {
     });
     this.#addHeld(leases.length);
     for (const lease of leases) this.keeper.hold(lease);
-    if (this.stopping || this.#isolated) return this.#release(leases);
+    // The items of one answer share their partition and their deadline.
+    const isStartable = leases[0]!.mayStart && !this.holds.covering(leases[0]!);
+    if (this.stopping || this.#isolated || !isStartable) return this.#release(leases);
     const [refused, accepted]: [Lease[], Lease[]] = [[], []];
     for (const lease of leases) (this.#calls.overlaps(lease) ? refused : accepted).push(lease);
     if (refused.length > 0) this.spawn(this.#refuse(refused));
@@ -166,14 +168,14 @@ export class BatchLoop extends Loop {
 
   async #run(leases: Lease[]): Promise<void> {
     const batch: RunningBatch = { slot: this.#freeSlots.pop()!, leases };
-    const calls = new BatchCalls(leases, (indexes) => this.#calls.make(batch, indexes));
+    const isHeld = (index: number) => this.holds.covering(leases[index]!) !== undefined;
+    const calls = new BatchCalls(leases, (indexes) => this.#calls.make(batch, indexes), isHeld);
     this.#running++;
     const outcomes = await calls.run();
-    await this.#outcomes.settle(leases, outcomes, {
-      slot: batch.slot,
-      calls: calls.count,
-      traceparent: batch.traceparent,
-    });
+    const origin = { slot: batch.slot, calls: calls.count, traceparent: batch.traceparent };
+    const settling = this.#settle(leases, outcomes, origin);
+    outcomes.forEach(({ verdict }, index) => this.holds.note(leases[index]!, verdict, settling));
+    await settling;
     this.#running--;
     this.#addHeld(-leases.length);
     // A handler that ignores its cancellation keeps its slot.
@@ -193,8 +195,14 @@ export class BatchLoop extends Loop {
   }
 
   async #settleUncalled(leases: Lease[], outcomeOf: (lease: Lease) => ItemOutcome): Promise<void> {
-    await this.#outcomes.settle(leases, leases.map(outcomeOf));
+    await this.#settle(leases, leases.map(outcomeOf));
     this.#addHeld(-leases.length);
+  }
+
+  async #settle(leases: Lease[], outcomes: ItemOutcome[], origin?: Origin): Promise<void> {
+    const released = leases.filter((_, index) => outcomes[index] === RELEASED);
+    await Promise.all(released.flatMap((lease) => this.holds.covering(lease) ?? []));
+    await this.#outcomes.settle(leases, outcomes, origin);
   }
 
   #addHeld(count: number): void {

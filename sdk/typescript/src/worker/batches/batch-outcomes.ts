@@ -23,7 +23,7 @@ interface Entry {
 }
 
 /** Where the outcomes come from. Items that never had a call have no slot. */
-interface Origin {
+export interface Origin {
   slot?: number;
   calls: number;
   traceparent?: string;
@@ -130,9 +130,9 @@ export class BatchOutcomes {
 const [RETRY, DELAYED_RELEASE, PLAIN_RELEASE] = [0, 1, 2];
 
 /** The place of an outcome among those that follow the completions. */
-function rankOf({ action, delayMs }: Verdict): number {
+function rankOf({ action, delayMs, hold }: Verdict): number {
   if (action !== "release") return RETRY;
-  return delayMs ? DELAYED_RELEASE : PLAIN_RELEASE;
+  return delayMs || hold ? DELAYED_RELEASE : PLAIN_RELEASE;
 }
 
 function warningOf({ lease, outcome, fate, error }: Entry): ItemOutcome["warning"] {

@@ -1,4 +1,5 @@
 import { setImmediate } from "node:timers";
+import { hasPassed } from "../../base/durations.js";
 import { checkOptions } from "../../base/option-checks.js";
 import type { Counts } from "../../base/verdicts.js";
 import type { ExecutionSettings } from "../handler-runner.js";
@@ -111,12 +112,12 @@ export class BatchWorker<T = unknown> {
   #receive(report: Report): void {
     switch (report.type) {
       case "call": {
-        const { key, indexes, batch } = report;
+        const { key, batch } = report;
         const slot = this.#slots.indexOf(key);
         if (batch) this.#runners[slot] = new BatchRunner(this.#router, this.#settings, batch, this.#life.warn);
         const runner = this.#runners[slot]!;
         // Each call starts in its own task, so that its result is reported before the next one can block the thread.
-        return void setImmediate(() => void this.#call(key, runner, indexes));
+        return void setImmediate(() => void this.#call(report, runner));
       }
       case "cancel-call":
         return this.#runners[this.#slots.indexOf(report.key)]?.cancel(report.reason, report.index);
@@ -130,10 +131,10 @@ export class BatchWorker<T = unknown> {
     }
   }
 
-  async #call(key: number, runner: BatchRunner, indexes: number[]): Promise<void> {
+  async #call({ key, indexes, startBy }: Extract<Report, { type: "call" }>, runner: BatchRunner): Promise<void> {
     // The flag overtakes the messages that are still unread.
     const isRevoked = this.#slots.setFlag(key, STARTED) & CANCELLED || this.#life.closed.aborted;
-    if (isRevoked) return this.#life.send({ type: "called", key, result: NOT_CALLED });
+    if (isRevoked || hasPassed(startBy)) return this.#life.send({ type: "called", key, result: NOT_CALLED });
     const { maxRuntimeMs } = this.#settings;
     if (maxRuntimeMs) this.#life.sendNow({ type: "calling", key, maxRuntimeMs });
     const progress = (index: number, text: string) => this.#life.send({ type: "item-progress", key, index, text });

@@ -1,5 +1,6 @@
 import { setMaxListeners } from "node:events";
 import { setTimeout as sleep } from "node:timers/promises";
+import { hasPassed } from "../../base/durations.js";
 import type { RouteInfo } from "../../steps/retries.js";
 import { backoffMs } from "../../transport/connection.js";
 import { NOT_STARTED, type Ending, type Execution, type Executor } from "../handler-runner.js";
@@ -125,6 +126,7 @@ export class Pool implements Executor {
 
   #offer(child: Child): void {
     if (!child.hasWorked) this.#ready.resolve(child.routes!);
+    while (this.#waiting[0] && hasPassed(this.#waiting[0].start.startBy)) this.#waiting.shift()!.resolve(NOT_STARTED);
     const job = this.#waiting.shift();
     if (job) child.run(job);
     else this.#idle.push(child);
