@@ -118,7 +118,7 @@ function progressText(value: unknown): string {
   }
 }
 
-/** The payload is decoded later, for the item's handler. */
+/** The item shares nothing that a handler could change with `leased`. Its payload is decoded later, for that handler. */
 export function readItem(
   queue: string,
   partition: number,
@@ -136,7 +136,7 @@ export function readItem(
     kind: leased.kind ?? "",
     reference: leased.reference ?? "",
     encoding: leased.encoding ?? "",
-    headers: leased.headers ?? {},
+    headers: { ...leased.headers },
     attributes: leased.attributes ? readAttributes(leased.attributes) : {},
     messageId: leased.message_id ?? "",
     priority: leased.priority ?? 3,
@@ -160,4 +160,10 @@ export function readItem(
   };
   Object.defineProperty(item, CANCELLATION, { value: cancel });
   return Object.defineProperty(item, "signal", LAZY_SIGNAL) as ReadItem;
+}
+
+/** Replaces the parts of an item that a handler may have changed, apart from its payload. */
+export function renewItem<I extends Item>(item: I, leased: QueueLeaseItem): I {
+  const { data, headers, attributes, memo, failures } = readItem(item.queue, item.partition, leased, item);
+  return Object.assign(item, { data, headers, attributes, memo, failures });
 }

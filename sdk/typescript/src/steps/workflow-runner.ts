@@ -1,3 +1,4 @@
+import { checkReturned } from "../base/returned-values.js";
 import type { StepContext } from "./attempt-state.js";
 import type { Thrown } from "./error-rules.js";
 import type { Steps } from "./step-methods.js";
@@ -75,6 +76,7 @@ export class StepRunner {
     let returned: unknown;
     try {
       returned = await handler();
+      checkReturned(returned);
       if (this.#workflow) await this.#workflow.handlerReturned();
     } catch (error) {
       if (this.#workflow?.counts(error) ?? true) {

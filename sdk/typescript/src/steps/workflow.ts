@@ -1,4 +1,5 @@
 import type { NextItem, Split } from "../base/outputs.js";
+import { ReturnedFailure } from "../base/returned-values.js";
 import { warnOnce } from "../base/warnings.js";
 import type { StepContext } from "./attempt-state.js";
 import { runOf } from "./checkpoint-names.js";
@@ -77,7 +78,8 @@ export class Workflow {
 
   /** Whether an error fails the attempt. After a halt, the handler is only being unwound. */
   counts(thrown: unknown): boolean {
-    return !this.context.branches.halt || this.context.errors.countsAfterHalt(thrown);
+    if (!this.context.branches.halt) return true;
+    return !(thrown instanceof ReturnedFailure) && this.context.errors.countsAfterHalt(thrown);
   }
 
   /** Call it inside the middleware, which then sees the error of a step that the handler did not await. */

@@ -1,6 +1,7 @@
 import type { FailureHandler } from "../base/messages.js";
 import { checkOptions } from "../base/option-checks.js";
 import { Done, Split, type NextItem } from "../base/outputs.js";
+import { checkReturned, ReturnedFailure } from "../base/returned-values.js";
 import { Reject } from "../base/verdicts.js";
 import type { ProduceOptions } from "../client/client.js";
 import { HANDLER_SUFFIX } from "../client/failure-handlers.js";
@@ -128,7 +129,7 @@ export class Task<P, R = unknown, PO = Stored<P>, RO = Stored<R>> {
       ...this.#routeSettings(),
       checksResult: Boolean(this.#result),
       limits: taskLimits(this.#options, this.#tasks.settings),
-      retries: (thrown: unknown) => isRetried(this.#options, thrown),
+      retries: (thrown: unknown) => isRetried(this.#options, thrown instanceof ReturnedFailure ? thrown.cause : thrown),
       schedule: this.#schedule(),
     });
   }
@@ -175,6 +176,8 @@ export class Task<P, R = unknown, PO = Stored<P>, RO = Stored<R>> {
   }
 
   async #output(returned: unknown): Promise<Done | Split | undefined> {
+    // A value that is wrapped in `Done` would pass as a result.
+    checkReturned(returned);
     if (returned instanceof Split) return returned;
     const done = returned instanceof Done ? returned : new Done(returned);
     if (this.#result) await checkResult(done.result, this.#result, this.#tasks.strict);

@@ -5,8 +5,9 @@ import type { Checkpoint } from "../base/messages.js";
 import { copyOf } from "../base/objects.js";
 import { mayStayUnhandled } from "../base/unhandled-rejections.js";
 import type { MakeCall } from "../client/queue-declaration.js";
+import type { StepContext } from "../steps/attempt-state.js";
 import { PREFIX, runOf, Scope } from "../steps/checkpoint-names.js";
-import type { Item } from "../steps/item.js";
+import { renewItem } from "../steps/item.js";
 import { loopShapes } from "../steps/loops.js";
 import { Again, Waiting, type LoopOptions } from "../steps/step-methods.js";
 import { readStepValue, writeStepValue } from "../steps/value-encoding.js";
@@ -23,7 +24,7 @@ const currentRound = new AsyncLocalStorage<Scope>();
 export async function compare(
   recording: Recording,
   router: Router,
-  item: Item,
+  { item, leased }: Pick<StepContext, "item" | "leased">,
   call: MakeCall,
   undoneRuns: number,
 ): Promise<void> {
@@ -31,7 +32,7 @@ export async function compare(
   for (const reversed of recording.keepsOrder ? [false] : [false, true]) {
     const run = new StraightRun(recording, call, reversed);
     const difference = await run.difference(
-      router.dispatch({ ...item, ...run.methods(runOf(item.origin, undoneRuns)) }),
+      router.dispatch(renewItem({ ...item, ...run.methods(runOf(item.origin, undoneRuns)) }, leased), leased),
     );
     if (!difference) continue;
     const order = reversed ? " and its concurrent steps finish in another order" : "";

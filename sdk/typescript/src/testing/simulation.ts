@@ -164,7 +164,7 @@ export class FakeRunner {
     return count_retries && job.attempts >= (max_attempts || Infinity);
   }
 
-  async #review(job: FakeJob, recording: Recording, { item, context }: Attempt, verdict: Verdict): Promise<void> {
+  async #review(job: FakeJob, recording: Recording, { context }: Attempt, verdict: Verdict): Promise<void> {
     if (["retry", "release"].includes(verdict.action) || "cause" in verdict || context.branches.failure) {
       return recording.noteFailedAttempt();
     }
@@ -172,7 +172,7 @@ export class FakeRunner {
     if (!waits) job.recording = undefined;
     // A handler without checkpoints is never replayed, and its effects are not in steps.
     if (!this.options.compareReplays || job.checkpoints.list().length === 0) return;
-    const comparison = () => compare(recording, this.worker.router, item, this.call, job.undoneRuns);
+    const comparison = () => compare(recording, this.worker.router, context, this.call, job.undoneRuns);
     if (waits) this.#comparisons.set(job, comparison);
     else await comparison();
   }

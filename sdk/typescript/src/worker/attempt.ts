@@ -52,6 +52,7 @@ export class Attempt implements CurrentJob {
   readonly item: JobItem;
   /** Whether the job is given back, and the reason logged, because this code cannot read it. */
   isUnreadable = false;
+  readonly #leased: QueueLeaseItem;
   readonly #steps: StepRunner;
   readonly #warn: StepLinks["warn"];
   /** Whether a node has said that the queue has `keep`. */
@@ -72,6 +73,7 @@ export class Attempt implements CurrentJob {
         throw error;
       });
     const item = readItem(queue, partition, leased, links.cancel, { parts, progress: links.progress });
+    this.#leased = leased;
     this.#warn = links.warn ?? warnOnce;
     this.#keeps = leased.has_checkpoints !== undefined;
     this.#steps = new StepRunner((abandon) => {
@@ -102,7 +104,7 @@ export class Attempt implements CurrentJob {
   /** Resolves to what the handler has returned, or to the `Split` with which the job waits. */
   async run(): Promise<unknown> {
     // Middleware sees a wait as a normal return, and so does not roll back what the stored steps have done.
-    const dispatch = () => this.router.dispatch(this.item, (handler) => this.#steps.supervise(handler));
+    const dispatch = () => this.router.dispatch(this.item, this.#leased, (handler) => this.#steps.supervise(handler));
     let returned: unknown;
     try {
       returned = await this.#steps.run(() => runAsCurrent(this, dispatch));

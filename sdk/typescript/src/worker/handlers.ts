@@ -1,15 +1,19 @@
+import type { QueueLeaseItem } from "../base/messages.js";
 import { Done, Split } from "../base/outputs.js";
 import { checkRules, type StepRules, type Strictness } from "../base/strictness.js";
 import { attempt, describe, GiveBack, RetryLater } from "../base/verdicts.js";
 import type { QueueOptions } from "../client/queues.js";
 import { UndecodablePayload, UnknownArguments } from "../steps/endings.js";
-import type { Item, JobItem } from "../steps/item.js";
+import { renewItem, type Item, type JobItem } from "../steps/item.js";
 import type { Limits, RouteInfo } from "../steps/retries.js";
 import { Shape, warnOfDroppedField } from "../values/declared-types.js";
 import { decode, readings } from "../values/payloads.js";
 import { andThen, orElse } from "../values/type-check.js";
 
-/** Does the work for an item. Returning completes the item, unless it returns a `Split`; throwing retries it. */
+/**
+ * Does the work for an item. Returning completes the item, unless it returns a `Split`; throwing retries it. A returned
+ * error or rejected result also retries it, and unfinished work, such as a list of promises, rejects it.
+ */
 export type Handler<T = unknown> = (item: Item<T>) => unknown;
 
 /** A `Handler` that can also use checkpoints. */
@@ -60,7 +64,7 @@ export type Handlers<T = unknown> = Handler<T> | Route | Readonly<Record<string,
 // eslint-disable-next-line @typescript-eslint/no-explicit-any -- each kind has a payload type of its own
 export type JobHandlers<T = unknown> = JobHandler<T> | Route | Readonly<Record<string, JobHandler<any> | Route>>;
 
-/** Runs around each handler. It must return or await `next()`. */
+/** Runs around each handler. It must return or await `next()`. If it calls that again, the payload is decoded again. */
 export type Middleware = (item: Item, next: () => Promise<unknown>) => Promise<unknown>;
 
 /**
@@ -158,18 +162,32 @@ export class Router {
 
   /**
    * Sets the payload of `raw`. A copy would read its `signal`, which is expensive. `supervise` runs the handler inside the
-   * middleware.
+   * middleware. `leased` renews the item if a middleware calls `next` again.
    */
-  async dispatch(raw: Item, supervise = (handler: () => unknown) => handler()): Promise<unknown> {
+  async dispatch(
+    raw: Item,
+    leased: QueueLeaseItem,
+    supervise = (handler: () => unknown) => handler(),
+  ): Promise<unknown> {
     const route = this.find(raw);
     if (!route) throw this.noHandler(raw);
     await this.readPayload(raw, route);
     const item = raw as Item<never>;
+    let decoded = raw.payload;
     let returned: unknown;
+    const again = async (index: number): Promise<unknown> => {
+      // A payload that a middleware has replaced cannot be restored from the bytes.
+      if (raw.payload === decoded) {
+        await this.readPayload(renewItem(raw, leased), route);
+        decoded = raw.payload;
+      }
+      return from(index);
+    };
     const from = async (index: number): Promise<unknown> => {
       const layer = this.#middleware[index];
+      let calls = 0;
       return layer
-        ? await around(layer, item, () => from(index + 1))
+        ? await around(layer, item, () => (calls++ === 0 ? from : again)(index + 1))
         : (returned = await supervise(() => route.handler(item)));
     };
     const outer = await from(0);

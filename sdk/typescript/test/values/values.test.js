@@ -77,6 +77,8 @@ for (const [name, send] of Object.entries({
     const all = Array.from({ length: 60 }, (_, index) => generate(SEED + index));
     for (const { value, paths } of [...all, ...CHANGING.map((top) => ({ value: { top }, paths: ["top"] }))]) {
       if (paths.length === 0) assert.deepEqual(await send(value), value);
+      else if (name === "result" && (value.top instanceof Error || value.top instanceof Promise))
+        await assert.rejects(send(value), /the handler returned (an error|unfinished work)/);
       else
         await assert.rejects(send(value), ({ message }) => paths.includes(/(\S+) would not arrive/.exec(message)?.[1]));
     }

@@ -16,7 +16,9 @@ export interface BatchItem<T = unknown> extends Item<T> {
 /**
  * Does the work for one or more items, which are in lease order. Returning completes all that were not marked with `fail`.
  * A thrown `RetryLater` or `GiveBack` applies to all items that have no outcome yet. After any other error, the handler is
- * called with each half of the items, until the failing ones are alone. It must therefore be idempotent.
+ * called with each half of the items, until the failing ones are alone. It must therefore be idempotent. Each call
+ * gets the payloads as they were sent. A returned error or rejected result counts as an error, and unfinished work, such as a
+ * list of promises, rejects the items.
  */
 export type BatchHandler<T = unknown> = (items: BatchItem<T>[]) => unknown;
 

@@ -3,6 +3,7 @@ import { maskFor, type Mask } from "../../base/credentials.js";
 import { aboutJob, type Warn } from "../../base/log.js";
 import type { QueueLeaseItem } from "../../base/messages.js";
 import { Done, Split } from "../../base/outputs.js";
+import { checkReturned, UnfinishedWork } from "../../base/returned-values.js";
 import { observe } from "../../base/telemetry.js";
 import type { Carrier } from "../../base/trace-context.js";
 import { attempt, verdictOf } from "../../base/verdicts.js";
@@ -66,6 +67,10 @@ class Entry implements ItemLinks {
     return (this.#controller ??= new AbortController()).signal;
   }
 
+  get isCancelled(): boolean {
+    return this.#controller?.signal.aborted ?? false;
+  }
+
   progress(text: string): void {
     this.onProgress(this.index, text);
   }
@@ -87,8 +92,8 @@ export class BatchRunner {
   traceparent?: string;
   readonly #route: Route | undefined;
   readonly #mask: Mask;
-  /** The decoded payloads by index. A payload can be `undefined`, so the others are holes. */
-  readonly #payloads: unknown[] = [];
+  /** The decoded payloads that no handler has got yet, by index. A payload can be `undefined`, so the others are holes. */
+  #payloads: unknown[] = [];
   readonly #failures = new Map<number, Ending["failure"]>();
   /** The call that is running. */
   #running?: { entries: Entry[]; isCancelled: boolean };
@@ -124,7 +129,9 @@ export class BatchRunner {
     const running = (this.#running = { entries, isCancelled: false });
     try {
       const marks = await this.#decode(entries);
-      if (marks.length > 0 || running.isCancelled) return { type: "not-called", marks };
+      if (marks.length > 0 || entries.some((entry) => entry.isCancelled)) return { type: "not-called", marks };
+      // The handler may change its payloads, so the next call decodes them again.
+      this.#payloads = [];
       await this.#invoke(entries);
       const marked = running.isCancelled ? [] : entries.filter(({ mark }) => mark);
       return { type: "returned", marks: marked.map(({ index, mark }) => [index, this.#blame(index, mark!.error)]) };
@@ -166,10 +173,15 @@ export class BatchRunner {
       const handler = this.#route!.handler as unknown as BatchHandler;
       const returned = await handler(entries.map(({ item }) => item));
       if (returned instanceof Done || returned instanceof Split) throw new TypeError(NO_OUTPUTS);
+      checkReturned(returned, "batch");
     });
   }
 
   #threw(indexes: readonly number[], thrown: unknown): CallResult {
+    // Each half would leave its work unfinished too.
+    if (attempt(() => thrown instanceof UnfinishedWork)) {
+      return { type: "returned", marks: indexes.map((index) => [index, this.#blame(index, thrown)]) };
+    }
     const { outcome, failure } = this.#judge(thrown);
     const [{ queue, items }, alone] = [this.batch, indexes.length === 1 ? indexes[0] : undefined];
     if (failure.requested && outcome.verdict.action !== "reject") {
