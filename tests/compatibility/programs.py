@@ -109,7 +109,7 @@ def typescript_tests(release: Release) -> str:
     for name in EXCLUDED["typescript"]:
         path, _, title = name.partition("::")
         # `false &&` disables the call that registers the test.
-        _exclude(package / path, title and rf'\w+\(\s*"{re.escape(title)}"', r"false && \g<0>")
+        _exclude(package / path, title and rf'\w+\(\s*["`]{re.escape(title)}["`]', r"false && \g<0>")
     # These run workers of the released SDK and of today's SDK on one queue.
     mixed = ROOT.glob("sdk/typescript/test/released-*.js")
     files = [file for file in package.glob("test/**/*.test.js") if file.parent.name != "long"]
