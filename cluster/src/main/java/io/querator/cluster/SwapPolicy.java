@@ -40,7 +40,9 @@ public final class SwapPolicy {
   /// The load has changed if a node's use has changed by more than this.
   private static final double CHANGE_MIN = 2 * SwapPlanner.GAIN_MIN;
 
+  /// For how long handovers can postpone a plan, and likewise loads that keep moving.
   private static final long POSTPONED_MAX_MILLIS = 2 * MEASURE_MILLIS;
+
   private static final long PLAN_INTERVAL_MILLIS = 5_000;
 
   /// The pause after a plan that has not helped. It doubles with each further one.
@@ -53,6 +55,7 @@ public final class SwapPolicy {
 
   private final Map<PartitionKey, Long> pinnedUntil = new HashMap<>();
   private final Deque<Step> planned = new ArrayDeque<>();
+  private final LoadHistory history = new LoadHistory();
   private @Nullable Trial trial;
   private long moves = -1;
 
@@ -63,6 +66,9 @@ public final class SwapPolicy {
 
   /// When the planner was last asked, or when this term began.
   private long plannedAt;
+
+  /// Since when every plan that was due has met moving loads, or [Long#MAX_VALUE].
+  private long movingSince = Long.MAX_VALUE;
 
   private long planAt;
   private long backOffMillis;
@@ -86,6 +92,7 @@ public final class SwapPolicy {
   ///   turned off, have none
   public Optional<Step> next(OwnershipView view, boolean settled, Map<UUID, NodeLoad> loads) {
     long now = view.now();
+    history.observe(now, loads);
     if (view.moves() != moves) {
       plannedAt = moves < 0 ? now : plannedAt;
       moves = view.moves();
@@ -108,11 +115,26 @@ public final class SwapPolicy {
       return Optional.empty();
     }
     if (planned.isEmpty()) {
-      plannedAt = now;
       planAt = now + Math.max(PLAN_INTERVAL_MILLIS, forcedMillis);
+      if (forcedMillis <= 0 && waitsForSteadyLoads(now, loads)) {
+        return Optional.empty();
+      }
+      plannedAt = now;
       planned.addAll(forcedMillis > 0 ? arbitrary(view) : plan(view, members));
     }
     return take(view);
+  }
+
+  /// A plan from averages that still show the old load would take busy partitions for quiet ones.
+  /// One change of the load has passed through the averages well within the limit. If they move for
+  /// longer, the load is noisy or periodic, and waiting would not improve them.
+  private boolean waitsForSteadyLoads(long now, Map<UUID, NodeLoad> loads) {
+    if (!history.isMoving(loads)) {
+      movingSince = Long.MAX_VALUE;
+      return false;
+    }
+    movingSince = Math.min(movingSince, now);
+    return now - movingSince < POSTPONED_MAX_MILLIS;
   }
 
   /// Leaves out the members that are too young.

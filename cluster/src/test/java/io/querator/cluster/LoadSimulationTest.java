@@ -115,15 +115,55 @@ final class LoadSimulationTest {
 
   @Test
   void followsALoadThatMoves() {
+    simulate(LoadSimulationTest::followLoad);
+  }
+
+  /// With this seed, a plan is due while the averages still show the load of another node.
+  @Test
+  void doesNotPlanFromAveragesThatShowTheOldLoad() {
+    followLoad(new LoadSimulation(2006256183385402944L, 18, 1));
+  }
+
+  private static void followLoad(LoadSimulation cluster) {
+    for (NodeId node : List.of(A, B, C, A)) {
+      cluster.demands.clear();
+      cluster.busy(node, 6, 0.4);
+
+      assertThat(cluster.run(ofMinutes(8))).isLessThanOrEqualTo(6);
+
+      assertThat(cluster.throughput()).isGreaterThan(0.8 * 2.4);
+    }
+  }
+
+  @Test
+  void relievesANodeWhileAnotherHasAPeriodicLoad() {
     simulate(cluster -> {
-      for (NodeId node : List.of(A, B, C, A)) {
-        cluster.demands.clear();
-        cluster.busy(node, 6, 0.4);
+      int halfPeriodSeconds = cluster.random.nextInt(1, 90);
+      cluster.busy(A, 6, 0.3);
+      PartitionKey periodic = cluster.on(B).getFirst();
 
-        assertThat(cluster.run(ofMinutes(8))).isLessThanOrEqualTo(6);
-
-        assertThat(cluster.throughput()).isGreaterThan(0.8 * 2.4);
+      for (long second = 0; second < 4 * 60; second++) {
+        cluster.demands.put(periodic, second / halfPeriodSeconds % 2 * 0.9);
+        cluster.run(ofSeconds(1));
       }
+
+      assertThat(cluster.swaps).isNotEmpty();
+    });
+  }
+
+  @Test
+  void relievesANodeAlthoughEveryLoadIsNoisy() {
+    simulate(cluster -> {
+      List<PartitionKey> busy = cluster.on(A);
+      List<PartitionKey> others = List.of(cluster.on(B).getFirst(), cluster.on(C).getFirst());
+
+      for (int second = 0; second < 3 * 60; second += 5) {
+        busy.forEach(key -> cluster.demands.put(key, cluster.random.nextDouble(0.6)));
+        others.forEach(key -> cluster.demands.put(key, cluster.random.nextDouble(0.7)));
+        cluster.run(ofSeconds(5));
+      }
+
+      assertThat(cluster.swaps).isNotEmpty();
     });
   }
 

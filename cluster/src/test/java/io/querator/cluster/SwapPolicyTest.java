@@ -11,6 +11,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.UUID;
+import java.util.function.LongFunction;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.Test;
 
@@ -85,6 +86,50 @@ final class SwapPolicyTest {
                     second -> policy.next(view(second * 1_000, second), true, loads).isPresent())
                 .findFirst())
         .hasValue(70);
+  }
+
+  /// The nodes are warm after 60 seconds, so a steady load has its first swap then.
+  private static long secondOfFirstSwap(LongFunction<NodeLoad> ofA, LongFunction<NodeLoad> ofB) {
+    SwapPolicy policy = new SwapPolicy(Set.of(A), 0);
+    return LongStream.range(0, 600)
+        .filter(second -> {
+          Map<UUID, NodeLoad> loads = Map.of(OF_A, ofA.apply(second), OF_B, ofB.apply(second));
+          return policy.next(view(second * 1_000, 0), true, loads).isPresent();
+        })
+        .findFirst()
+        .orElseThrow();
+  }
+
+  private static NodeLoad using(double use) {
+    return new NodeLoad(1, use, 0, List.of());
+  }
+
+  /// Returns the share of an average that shows a load which began in the 50th second.
+  private static double newShare(long second) {
+    return Math.clamp((second - 50) / 30.0, 0, 1);
+  }
+
+  @Test
+  void waitsUntilTheAverageOfANodeShowsItsNewLoad() {
+    assertThat(secondOfFirstSwap(_ -> OVERLOADED, second -> using(0.4 * newShare(second))))
+        .isBetween(80L, 90L);
+  }
+
+  @Test
+  void waitsWhileTheLoadMovesBetweenThePartitionsOfANode() {
+    LongFunction<NodeLoad> shifting =
+        second -> {
+          double moved = 0.08 * newShare(second);
+          return new NodeLoad(1, 1, 0.2, List.of(busy(0, 0.14 - moved), busy(1, 0.06 + moved)));
+        };
+
+    assertThat(secondOfFirstSwap(shifting, _ -> using(0))).isBetween(80L, 90L);
+  }
+
+  @Test
+  void swapsAlthoughAnAverageNeverStopsMoving() {
+    assertThat(secondOfFirstSwap(_ -> OVERLOADED, second -> using(second / 10 % 2 * 0.2)))
+        .isEqualTo(130);
   }
 
   @Test
