@@ -660,8 +660,8 @@ calls:
       - 400 queue settings are invalid; a node of the cluster is too old
   /v1/queue.resume:
     tag: queue
-    summary: Resumes a paused queue.
-    description: Does nothing if the queue is not paused.
+    summary: Ends a queue's pause, and any hold that a release has set.
+    description: Does nothing if the queue is neither paused nor held. Paused tenants stay paused.
     requests:
       a-queue: {"queue_name":"email-queue"}
     errors:

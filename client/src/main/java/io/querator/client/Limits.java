@@ -61,6 +61,9 @@ public final class Limits {
   /// The longest delay of an item.
   public static final Duration DELAY_MAX = Duration.ofDays(365);
 
+  /// A shorter hold is lengthened to this.
+  public static final Duration HOLD_MIN = Duration.ofSeconds(1);
+
   /// The longest time for which a release can hold a partition's deliveries.
   public static final Duration HOLD_MAX = Duration.ofHours(1);
 

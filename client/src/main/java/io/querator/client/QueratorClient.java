@@ -375,7 +375,7 @@ public final class QueratorClient implements AutoCloseable {
     call(Call.QUEUE_PAUSE, request);
   }
 
-  /// Resumes a paused queue.
+  /// Ends a queue's pause, and any hold that a release has set.
   public void resume(QueueResumeRequest request) {
     call(Call.QUEUE_RESUME, request);
   }

@@ -1186,8 +1186,8 @@ paths:
     post:
       tags: [queue]
       operationId: queueResume
-      summary: Resumes a paused queue.
-      description: Does nothing if the queue is not paused.
+      summary: Ends a queue's pause, and any hold that a release has set.
+      description: Does nothing if the queue is neither paused nor held. Paused tenants stay paused.
       x-body-max-bytes: 256000
       x-body-max-text: 250.0KiB
       parameters:
@@ -5463,7 +5463,7 @@ components:
           x-protobuf-number: 5
           x-protobuf-type: string
         hold:
-          description: Makes the partition deliver no items for this long, as after a response with `Retry-After`. At most 1h. It does not shorten an earlier hold, and applies even if the ids are no longer leased. It ends early if the partition moves to another node, or if its owner restarts.
+          description: Makes the partition deliver no items for this long, as after a response with `Retry-After`. At most 1h. A hold below 1s lasts 1s. It does not shorten an earlier hold, and applies even if the ids are no longer leased. It ends early after `queue.resume`, if the partition moves to another node, or if its owner restarts.
           type: string
           format: go-duration
           x-protobuf-name: hold

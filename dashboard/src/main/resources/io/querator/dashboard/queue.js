@@ -118,20 +118,24 @@ const facts = info => html`<section class="part" aria-labelledby="facts">
   </dl>
 </section>`;
 
-/** @param {QueueOverview} line @param {QueueInfo} info */
-function actions(line, info) {
+/** @param {Seen} seen */
+function actions({ line, info, reasons: why }) {
   const queue = line.queue_name;
+  const isHeld = why.some(reason => reason.code === 'deliveries_held');
   /** @type {[string, string, string, () => void][]} the call, class, label */
   const all = [
     ['queues.update', '', 'Settings…', () => forms.settings(info)],
-    ['queue.pause', '', line.paused ? 'Resume…' : 'Pause…', () => (line.paused ? forms.resume(queue) : forms.pause(queue))],
+    ['queue.pause', '', 'Pause…', () => forms.pause(queue)],
+    ['queue.resume', '', 'Resume…', () => forms.resume(queue)],
     ['queue.clear', 'harm', 'Remove items…', () => forms.clear(line)],
     ['queues.delete', 'harm', 'Delete…', () => forms.remove(line)],
     ['queue.produce', 'first', 'Produce an item…', () => forms.produce(queue)],
   ];
+  /** @type {Record<string, boolean>} */
+  const isHidden = { 'queue.pause': Boolean(line.paused), 'queue.resume': !line.paused && !isHeld };
   return html`<div class="buttons"><a class="button" href=${link(['queue', queue, info.topic ? 'kept' : 'items'])}>Items</a>
     ${info.push ? html`<a class="button" href=${link(['queue', queue, 'deliveries'])}>Deliveries</a>` : nothing}
-    ${all.filter(([name]) => may(name, info)).map(([, style, label, act]) => html`<button class="button ${style}" @click=${act}>${label}</button>`)}</div>`;
+    ${all.filter(([name]) => !isHidden[name] && may(name, info)).map(([, style, label, act]) => html`<button class="button ${style}" @click=${act}>${label}</button>`)}</div>`;
 }
 
 /** How far charts go back. @type {Record<string, {label: string, seconds: number, history: string}>} */
@@ -192,7 +196,7 @@ export function queue({ path, query }, shell) {
       return html`
         <div class="head">
           <div><p class="crumb"><a href=${link(['queues'])}>Queues</a></p><h1><bdi>${name}</bdi> ${line.notices?.map(tag)}</h1></div>
-          ${actions(line, info)}
+          ${actions(seen)}
         </div>
         ${info.topic ? topicFlow(line, info) : flow(line)}
         ${reasons(seen, name)}

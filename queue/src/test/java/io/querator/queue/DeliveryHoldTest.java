@@ -2,10 +2,16 @@ package io.querator.queue;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.querator.queue.flow.limit.LimitScope;
 import io.querator.queue.waiting.Waiter;
 import io.querator.storage.Micros;
+import io.querator.storage.catalog.KeepRule;
+import io.querator.storage.catalog.PauseHistory;
+import io.querator.storage.catalog.QueueDefinition.Flow;
+import io.querator.storage.catalog.QueueDefinition.RetryRule;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import org.junit.jupiter.api.Test;
 
 /// A release with `hold` stops the deliveries of its partition.
@@ -35,6 +41,54 @@ final class DeliveryHoldTest {
 
     assertThat(FlowHarness.texts(LoopHarness.items(waiter))).containsExactly("a", "b", "c");
     assertThat(loop.loop.stats().heldUntil()).isZero();
+  }
+
+  private void configure(long resumedIn) {
+    loop.call(
+        new ControlCommand.Configure(
+            new QueueSettings(
+                "",
+                Duration.ofMinutes(1),
+                Duration.ofHours(1),
+                0,
+                "",
+                RetryRule.NONE,
+                false,
+                Flow.NONE,
+                new PauseHistory(List.of(), Map.of(), resumedIn),
+                LimitScope.ALONE,
+                false,
+                KeepRule.NONE,
+                "",
+                false,
+                false)));
+  }
+
+  @Test
+  void aResumeEndsTheHoldAndServesAWaitingLease() {
+    loop.produce("a");
+    release(loop.lease(1).getFirst(), HOLD);
+    Waiter waiter = loop.wait("worker", 1);
+    loop.settle();
+
+    configure(7);
+
+    assertThat(waiter.answer()).isDone();
+    assertThat(FlowHarness.texts(LoopHarness.items(waiter))).containsExactly("a");
+    loop.call(new ControlCommand.Reload());
+    assertThat(loop.loop.stats().heldUntil()).isZero();
+  }
+
+  @Test
+  void anEarlierResumeEndsNoHold() {
+    configure(7);
+    loop.produce("a");
+    release(loop.lease(1).getFirst(), HOLD);
+
+    configure(7);
+    configure(0); // An older node drops the number when it changes the queue.
+
+    assertThat(loop.lease(1)).isEmpty();
   }
 
   @Test

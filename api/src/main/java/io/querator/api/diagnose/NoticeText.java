@@ -81,7 +81,7 @@ record NoticeText(String title, String advice) {
       case STUCK ->
           new NoticeText(
               "Nothing gets done in " + name,
-              "Check the errors of its items and the logs of its workers.");
+              "Check the errors of its items and the logs of its workers, which may be giving items back because of a rate limit.");
       case FAILING ->
           new NoticeText(
               "Most attempts fail in " + name,

@@ -245,7 +245,7 @@ record Reasons(QueueCondition queue, List<QueueReason> heldBack) {
             .formatted(
                 Words.partitions(partitions.stream().map(PartitionReport::index).toList()),
                 Words.time(Micros.duration(Math.max(0, end - queue.now())))),
-        "Deliveries resume by themselves. Workers usually ask for a hold when a service limits their rate.");
+        "Workers usually ask for a hold when they meet a rate limit. Deliveries resume by themselves, or at once after queue.resume.");
   }
 
   private static QueueReason storageAway(String storage, List<Unserved> partitions) {

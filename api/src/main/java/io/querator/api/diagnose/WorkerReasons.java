@@ -56,9 +56,10 @@ record WorkerReasons(
       "Workers give back an item whose kind or arguments they do not know, and their logs name"
           + " that kind or argument. List a removed argument as retired, or accept a renamed one"
           + " under its old name too. For a new kind or argument, deploy workers that know it."
-          + " Otherwise, cancel the item.";
+          + " Otherwise, cancel the item. Handlers also give items back when they meet a rate"
+          + " limit of a service that they call.";
   private static final String NEEDS_KEEP =
-      " The argument cannot be named here, because the queue has no keep.";
+      " An unknown argument cannot be named here, because the queue has no keep.";
 
   /// Completes the answer about a queue.
   void writeForQueue(

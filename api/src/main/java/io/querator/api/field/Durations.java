@@ -38,9 +38,11 @@ public final class Durations {
     return upTo(field, text, max, "30s, 5m or 24h");
   }
 
-  /// Parses the `hold` of a release. An empty text means no hold.
+  /// Parses the `hold` of a release. An empty text means no hold. A shorter hold than a second is
+  /// lengthened, because the workers would call the limited service again at once.
   public static Duration hold(String text) {
-    return upTo("hold", text, Limits.HOLD_MAX, "30s, 5m or 1h");
+    Duration given = upTo("hold", text, Limits.HOLD_MAX, "30s, 5m or 1h");
+    return text.isEmpty() || given.compareTo(Limits.HOLD_MIN) >= 0 ? given : Limits.HOLD_MIN;
   }
 
   private static Duration upTo(String field, String text, Duration max, String examples) {

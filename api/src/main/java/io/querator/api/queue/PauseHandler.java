@@ -11,12 +11,17 @@ import io.querator.client.Limits;
 import io.querator.client.Text;
 import io.querator.client.message.QueuePauseRequest;
 import io.querator.client.message.Reply;
-import io.querator.service.catalog.QueueDefinitions;
+import io.querator.cluster.Release;
+import io.querator.service.NodeService;
 import io.querator.storage.catalog.QueueDefinition.Pause;
+import java.util.Optional;
 
 /// Handles `queue.pause` and `queue.resume`.
-public record PauseHandler(QueueDefinitions definitions, QueueLookup queues, Deadlines deadlines)
+public record PauseHandler(NodeService service, QueueLookup queues, Deadlines deadlines)
     implements CallHandler<QueuePauseRequest, Reply> {
+  private static final String OLDER_NODES =
+      "A hold continues in the partitions of nodes older than 0.9.0, until it ends or they restart.";
+
   @Override
   public Reply handle(QueuePauseRequest request, RequestContext context) {
     queues.find(request.getQueueName(), context.access());
@@ -27,20 +32,31 @@ public record PauseHandler(QueueDefinitions definitions, QueueLookup queues, Dea
       throw Refusals.invalid("note is invalid; cannot be greater than '2000' characters");
     }
     Texts.checkNoNul("note", request.getNote());
-    return pause(
-        request.getQueueName(),
-        new Pause(request.getLease(), request.getProduce(), request.getNote()));
-  }
-
-  public Reply resume(String name, CallAccess access) {
-    queues.find(name, access);
-    return pause(name, Pause.NONE);
-  }
-
-  private Reply pause(String name, Pause pause) {
+    String name = request.getQueueName();
+    Pause pause = new Pause(request.getLease(), request.getProduce(), request.getNote());
     return Refusals.changed(
         name,
-        definitions.update(name, before -> before.withPause(pause), deadlines.ofDefinition()),
+        service
+            .definitions()
+            .update(name, before -> before.withPause(pause), deadlines.ofDefinition()),
         "");
+  }
+
+  /// Also ends the holds of the queue's partitions. Their owners learn of that from the queue's
+  /// record, so the call succeeds even if some of them are unavailable.
+  public Reply resume(String name, CallAccess access) {
+    queues.find(name, access);
+    Reply done =
+        Refusals.changed(
+            name,
+            service
+                .definitions()
+                .updateIfNeeded(
+                    name, before -> Optional.of(before.resumed()), deadlines.ofDefinition()),
+            "");
+    // Previous release: its nodes do not end their holds.
+    return service.clusterSupports(Release.V0_9)
+        ? done
+        : done.toBuilder().addWarnings(OLDER_NODES).build();
   }
 }

@@ -31,7 +31,7 @@ public final class QueueCalls {
     CreateQueueHandler create =
         new CreateQueueHandler(service, checks, namespaces, quotas, deadlines);
     UpdateQueueHandler update = new UpdateQueueHandler(service, queues, checks, deadlines);
-    PauseHandler pause = new PauseHandler(service.definitions(), queues, deadlines);
+    PauseHandler pause = new PauseHandler(service, queues, deadlines);
     ClearHandler clear = ClearHandler.of(queues, deadlines, routes);
     ReloadHandler reload = ReloadHandler.of(service, queues, deadlines, routes);
     StatsHandler stats =

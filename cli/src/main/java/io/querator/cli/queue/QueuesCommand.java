@@ -281,7 +281,7 @@ public final class QueuesCommand extends NodeCommand {
     changed(name, "paused " + name);
   }
 
-  @Command(description = "resume a paused queue")
+  @Command(description = "end the pause of a queue, and any hold that its workers have set")
   void resume(
       @Parameters(paramLabel = "QUEUE") String name,
       @Option(names = "--tenant", paramLabel = "NAME", description = "resume only this tenant")

@@ -350,6 +350,9 @@ public final class PartitionLoop {
 
   private void follow(@Nullable QueueSettings settings) {
     if (settings != null && settings.scope().version() >= state.settings.scope().version()) {
+      if (settings.pauses().resumedIn() > state.settings.pauses().resumedIn()) {
+        current.get().endHold();
+      }
       state.settings = settings;
     }
   }

@@ -382,6 +382,10 @@ public final class PartitionMemory {
     holdEnd = Math.max(holdEnd, time);
   }
 
+  public void endHold() {
+    holdEnd = 0;
+  }
+
   /// Returns when the hold of [#holdUntil] ends, or 0 if there is none now.
   public long heldUntil() {
     return now < holdEnd ? holdEnd : 0;

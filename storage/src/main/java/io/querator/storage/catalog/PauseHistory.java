@@ -27,10 +27,13 @@ import java.util.stream.Stream;
 /// @param queue the pauses of the whole queue, oldest first
 /// @param tenants for each tenant, the times in which it or the queue was paused. The empty name
 ///   stands for all tenants that are not listed; without it, they have the pauses of the queue
+/// @param resumedIn the [QueueRecord#version] that the last `queue.resume` wrote, or 0. A partition
+///   ends its workers' hold when this number rises
 public record PauseHistory(
     @JsonProperty("queue_pauses") List<Span> queue,
-    @JsonProperty("tenant_pauses") Map<String, List<Span>> tenants) {
-  public static final PauseHistory NONE = new PauseHistory(List.of(), Map.of());
+    @JsonProperty("tenant_pauses") Map<String, List<Span>> tenants,
+    @JsonProperty("resumed_in_version") long resumedIn) {
+  public static final PauseHistory NONE = new PauseHistory(List.of(), Map.of(), 0);
 
   /// The end of a pause that has not ended, and the expiry of the items that it holds back.
   public static final long OPEN = Long.MAX_VALUE;
@@ -127,7 +130,11 @@ public record PauseHistory(
     if (!ofOthers.equals(ofQueue)) {
       ofTenants.put("", ofOthers);
     }
-    return new PauseHistory(ofQueue, ofTenants);
+    return new PauseHistory(ofQueue, ofTenants, definition.pauses().resumedIn);
+  }
+
+  PauseHistory withResumedIn(long version) {
+    return new PauseHistory(queue, tenants, version);
   }
 
   private static List<Span> follow(List<Span> spans, boolean paused, long now) {

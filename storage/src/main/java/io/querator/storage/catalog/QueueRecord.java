@@ -52,6 +52,13 @@ public record QueueRecord(
     return definition.pauses().follow(definition, Micros.of(updatedAt));
   }
 
+  /// Returns the definition for the next version, which ends the pause and all holds.
+  public QueueDefinition resumed() {
+    return definition
+        .withPause(QueueDefinition.Pause.NONE)
+        .withPauses(definition.pauses().withResumedIn(version + 1));
+  }
+
   /// The next version of this queue, with other partitions.
   public QueueRecord with(List<PartitionRecord> changed) {
     return with(definition, changed);

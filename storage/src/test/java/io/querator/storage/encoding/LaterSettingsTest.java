@@ -40,7 +40,7 @@ class LaterSettingsTest {
        "patience_micros":2000000,"max_leased":3,"rate":4.5,"burst":5,"paused":true,"group_batch":6,
        "tenants":[{"name":"acme","weight":2.5,"max_leased":7,"rate":8.5,"burst":9,"paused":true},{}],
        "queue_pauses":[[0,20],[30,9223372036854775807]],"tenant_pauses":{"":[[1,2]],"acme":[]},
-       "strict_order":true,
+       "resumed_in_version":21,"strict_order":true,
        "keep_micros":18,"failure_handlers":[{"kind":"order","handler":"undo","undoes":true}],
        "push":{"url":"https://a.test/","prefixes":["https://"],"secrets":["whsec_a"],
          "headers":{"X-Key":"k"},"timeout_micros":3000000,"in_flight":4,"format":"plain"},
@@ -81,7 +81,8 @@ class LaterSettingsTest {
         .isEqualTo(
             new PauseHistory(
                 List.of(new Span(0, 20), new Span(30, PauseHistory.OPEN)),
-                Map.of("", List.of(new Span(1, 2)), "acme", List.of())));
+                Map.of("", List.of(new Span(1, 2)), "acme", List.of()),
+                21));
     assertThat(settings.redrive())
         .isEqualTo(
             new Redrive(

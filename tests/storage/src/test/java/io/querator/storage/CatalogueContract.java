@@ -39,7 +39,8 @@ public abstract class CatalogueContract {
   private static final PauseHistory PAUSES =
       new PauseHistory(
           List.of(new Span(1, 2), new Span(3, PauseHistory.OPEN)),
-          Map.of("", List.of(new Span(4, PauseHistory.OPEN)), "$a.\"b\" 😀", List.of()));
+          Map.of("", List.of(new Span(4, PauseHistory.OPEN)), "$a.\"b\" 😀", List.of()),
+          5);
 
   private String prefix = "";
 

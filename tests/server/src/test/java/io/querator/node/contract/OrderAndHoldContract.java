@@ -7,17 +7,23 @@ import io.querator.client.message.QueueExplainResponse;
 import io.querator.client.message.QueueLeaseRequest;
 import io.querator.client.message.QueueLeaseResponse;
 import io.querator.client.message.QueueNextRequest;
+import io.querator.client.message.QueuePauseRequest;
 import io.querator.client.message.QueueProduceItem;
 import io.querator.client.message.QueueReason;
 import io.querator.client.message.QueueReleaseRequest;
 import io.querator.client.message.QueueReloadRequest;
+import io.querator.client.message.QueueResumeRequest;
 import io.querator.client.message.QueuesPutRequest;
 import io.querator.client.message.StorageItem;
 import io.querator.client.message.StorageItemsImportRequest;
 import io.querator.client.message.StorageItemsRunRequest;
 import io.querator.node.contract.ChainCalls.Leased;
+import java.time.Duration;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /// `strict_order`, and releases with `hold`, on any database and any number of nodes.
 public abstract class OrderAndHoldContract {
@@ -147,14 +153,59 @@ public abstract class OrderAndHoldContract {
     assertThat(calls().lease(queue).partition()).isZero();
   }
 
-  @Test
-  void aWaitingLeaseIsServedWhenTheHoldEnds() {
+  @ParameterizedTest
+  @ValueSource(strings = {"0s", "300ms"})
+  void aWaitingLeaseIsServedWhenAHoldOfAtLeastASecondEnds(String hold) {
     String queue = calls().queue(put -> put.setRequestedPartitions(3));
     calls().produce(queue, "job");
+    Leased leased = calls().lease(queue);
+    long began = System.nanoTime();
 
-    release(calls().lease(queue), "300ms");
+    release(leased, hold);
 
     assertThat(calls().lease(queue).item().getAttempts()).isOne();
+    // The margin allows for the resolution of the node's clock.
+    assertThat(Duration.ofNanos(System.nanoTime() - began)).isGreaterThan(Duration.ofMillis(990));
+  }
+
+  @Test
+  void resumingEndsTheHoldsOfAllPartitions() {
+    String queue = calls().queue(put -> put.setRequestedPartitions(3));
+    for (int partition = 0; partition < 3; partition++) {
+      importInto(queue, partition, 1);
+      release(calls().lease(queue), "1h");
+    }
+    ChainCalls worker = calls();
+    var waiting = CompletableFuture.supplyAsync(() -> worker.lease(queue), Thread::startVirtualThread);
+    assertThat(awaitReason(queue, "deliveries_held").getAdvice()).contains("rate limit", "queue.resume");
+    assertDeliversNothing(queue);
+
+    resume(queue);
+
+    assertThat(List.of(waiting.join(), calls().lease(queue), calls().lease(queue)))
+        .extracting(Leased::partition)
+        .containsExactlyInAnyOrder(0, 1, 2);
+  }
+
+  @Test
+  void aHoldOutlastsOtherChangesOfTheQueueUntilTheNextResume() {
+    String queue = calls().queue();
+    resume(queue);
+    calls().produce(queue, "job");
+    release(calls().lease(queue), "1h");
+
+    calls().client().putQueue(QueuesPutRequest.newBuilder().setQueueName(queue).setMaxAttempts(7).build());
+    QueuePauseRequest.Builder pause = QueuePauseRequest.newBuilder().setQueueName(queue);
+    calls().client().pause(pause.setLease(true).build());
+    calls().client().pause(pause.setLease(false).setProduce(true).build());
+
+    assertDeliversNothing(queue);
+    resume(queue);
+    assertThat(work(queue)).isEqualTo("job");
+  }
+
+  private void resume(String queue) {
+    calls().client().resume(QueueResumeRequest.newBuilder().setQueueName(queue).build());
   }
 
   private void importInto(String queue, int partition, int count) {
