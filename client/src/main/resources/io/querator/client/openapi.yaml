@@ -7083,7 +7083,7 @@ components:
           x-protobuf-number: 310
           x-protobuf-type: string
         keeps_failing:
-          description: With `strict_order`, true if the item was rejected, has used up its attempts, or has failed ten times.
+          description: With `strict_order`, true if the item was rejected, has used up its attempts, or has failed or been released ten times.
           type: boolean
           x-protobuf-name: keepsFailing
           x-protobuf-number: 700
@@ -8436,7 +8436,7 @@ components:
           x-protobuf-number: 501
           x-protobuf-type: string
         blocked_groups:
-          description: With `strict_order`, the groups whose first item was rejected, has used up its attempts, or has failed ten times.
+          description: With `strict_order`, the groups whose first item was rejected, has used up its attempts, or has failed or been released ten times.
           type: integer
           format: int32
           x-protobuf-name: blockedGroups
@@ -8999,7 +8999,7 @@ components:
           x-protobuf-number: 1
           x-protobuf-type: string
         state:
-          description: '`waiting` (default), `leased`, `scheduled`, `retrying`, `delayed` for scheduled items that are not retrying, or `kept` for items that have ended. Kept items are returned without results, and their ages count from their end. `waiting_for_parts`, `waiting_for_signal` and `sleeping` select the items that wait within a workflow. `cancelled` is like `kept`, for the cancelled items only.'
+          description: '`waiting` (default), `leased`, `scheduled`, `retrying`, `delayed` for scheduled items that are not retrying, or `kept` for items that have ended. Kept items are returned without results, and their ages count from their end. `waiting_for_parts`, `waiting_for_signal` and `sleeping` select the items that wait within a workflow. `cancelled` is like `kept`, for the cancelled items only. `retrying` includes the items that block their groups under `strict_order`, unless they are leased.'
           type: string
           x-protobuf-name: state
           x-protobuf-number: 2

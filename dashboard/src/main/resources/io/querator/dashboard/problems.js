@@ -81,7 +81,7 @@ const PROBLEMS = {
   }),
   group_blocked: line => ({
     ...PROBLEMS.stuck(line),
-    text: 'Later items wait for an item that keeps failing.',
+    text: 'Later items wait for an item that keeps failing or is given back.',
   }),
   failing: line => ({
     ...PROBLEMS.stuck(line),

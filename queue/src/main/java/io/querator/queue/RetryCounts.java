@@ -4,8 +4,8 @@ package io.querator.queue;
 ///
 /// @param scheduled those that are counted among the scheduled items
 /// @param inGroups those that stay first in their group, and are counted among the waiting items
-/// @param blockedGroups with `strict_order`, the groups whose first item keeps failing. Such a
-///   group is also counted while that item is being tried again
+/// @param blockedGroups with `strict_order`, the groups whose first item keeps failing or being
+///   released. Such a group is also counted while that item is being tried again
 public record RetryCounts(long scheduled, long inGroups, long blockedGroups) {
   public static final RetryCounts NONE = new RetryCounts(0, 0, 0);
 

@@ -208,7 +208,7 @@ final class FlowHistory {
         submit(
             new LeaseCommand.Release(named, delay, hold),
             lost -> {
-              model.cameBack(model.named(named, lost), at, false);
+              model.released(model.named(named, lost), at);
               model.hold(hold);
             });
       }

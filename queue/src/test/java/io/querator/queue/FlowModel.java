@@ -56,6 +56,8 @@ final class FlowModel {
     /// Whether it would have died without strict order.
     private boolean spared;
 
+    private int releases;
+
     /// The attempt that must be the only one in its lease, or 0.
     private int isolatedAttempt;
 
@@ -316,7 +318,14 @@ final class FlowModel {
   }
 
   long blockedGroups() {
-    return items.stream().filter(item -> item.spared).count();
+    return items.stream().filter(item -> item.spared || item.releases >= 10).count();
+  }
+
+  void released(List<Item> back, long readyAt) {
+    back.stream()
+        .filter(item -> strict && !item.flow.group().isEmpty())
+        .forEach(item -> item.releases++);
+    cameBack(back, readyAt, false);
   }
 
   void retried(List<Item> failed, long readyAt) {

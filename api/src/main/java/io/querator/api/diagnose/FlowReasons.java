@@ -161,13 +161,22 @@ record FlowReasons(QueueLineup lineup, QueueDefinition definition) {
                 .formatted(
                     group.getAtLeast() ? "at least " : "", Words.count(group.getBehind(), "item"));
     if (group.getKeepsFailing()) {
+      // A release does not count as an attempt.
+      boolean hasFailed = group.getAttempt() > 1;
       return Reasons.reason(
               GROUP_BLOCKED,
               group.getBehind(),
-              "The %s is blocked by item %s, which keeps failing: %s.%s"
+              "The %s is blocked by item %s, which %s: %s.%s"
                   .formatted(
-                      names(group.getTenant(), group.getGroup()), group.getId(), state, behind),
-              "With strict_order, the group continues only when that item succeeds or is cancelled.")
+                      names(group.getTenant(), group.getGroup()),
+                      group.getId(),
+                      hasFailed ? "keeps failing" : "workers keep giving back",
+                      state,
+                      behind),
+              (hasFailed
+                      ? ""
+                      : "The workers may meet a rate limit, or may not know its kind or arguments. ")
+                  + "With strict_order, the group continues only when that item succeeds or is cancelled.")
           .toBuilder()
           .setId(group.getId())
           .build();

@@ -25,7 +25,7 @@ enum Notice {
   NO_CONSUMER(Notice::lacksConsumers),
   /// The queue pushes to one `url`, which is down or overloaded.
   ENDPOINT_RESTING(Subject::resting),
-  /// The queue has `strict_order`, and the first item of a group keeps failing.
+  /// The queue has `strict_order`, and the first item of a group keeps failing or being released.
   GROUP_BLOCKED(queue -> queue.stats().retrying().blockedGroups() > 0),
   /// The queue has workers and items, but nothing has been completed for five minutes.
   STUCK(Notice::isStuck),

@@ -75,7 +75,7 @@ record NoticeText(String title, String advice) {
                   + (queue.getBlockedGroups() == 1 ? " is" : " are")
                   + " blocked in "
                   + name,
-              "Deploy a fix, or cancel the items that keep failing. To list them, run "
+              "Their first items keep failing, or are given back, for example because of a rate limit. Deploy a fix, or cancel those items. To list them, run "
                   + new CommandAdvice(name).command("explain", "")
                   + ".");
       case STUCK ->

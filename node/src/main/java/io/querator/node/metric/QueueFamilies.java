@@ -50,7 +50,7 @@ final class QueueFamilies {
         level.retrying());
     gauge(
         "queue_blocked_groups",
-        "Groups whose first item keeps failing, with `strict_order`.",
+        "Groups whose first item keeps failing or being released, with `strict_order`.",
         labels,
         level.blockedGroups());
     suspended(level.suspended(), labels);

@@ -134,6 +134,11 @@ public final class FlowControl {
     return memory.hasStrictOrder() ? groups.failingHeads() : List.of();
   }
 
+  /// Whether the row at `position` has one of the [#failingHeads].
+  public boolean keepsFailing(long position) {
+    return memory.hasStrictOrder() && groups.keepsFailing(position);
+  }
+
   /// Returns the oldest leasable row of the tenant that is next in `priority`, or null if there is
   /// none.
   public @Nullable ItemHead first(int priority) {
@@ -224,10 +229,8 @@ public final class FlowControl {
 
   /// Writes a [GroupHeadMarker] that sorts a new row at `place` and blocks its group until `until`.
   /// Must be called before the row is passed to [#add].
-  public void addMarker(
-      ItemHead head, long place, long until, boolean keepsFailing, TurnChanges changes) {
-    GroupHeadMarker marker =
-        new GroupHeadMarker(memory.nextLease(), place, head, until, keepsFailing);
+  public void addMarker(ItemHead head, long place, long until, int strikes, TurnChanges changes) {
+    GroupHeadMarker marker = new GroupHeadMarker(memory.nextLease(), place, head, until, strikes);
     changes.lease(marker.stored(memory.clockOffset));
     groups.add(marker, now);
     subqueues.reindexGroup(head.subqueue());
@@ -248,12 +251,12 @@ public final class FlowControl {
   public void endDelay(GroupHeadMarker delay, TurnChanges changes) {
     changes.endLease(delay.id());
     groups.remove(delay);
-    addMarker(delay.head(), delay.place(), Command.AT_ONCE, delay.keepsFailing(), changes);
+    addMarker(delay.head(), delay.place(), Command.AT_ONCE, delay.strikes(), changes);
   }
 
   /// Makes a waiting row that has no marker sort at `place`.
   void moveForward(ItemHead head, long place, TurnChanges changes) {
-    addMarker(head, place, Command.AT_ONCE, false, changes);
+    addMarker(head, place, Command.AT_ONCE, 0, changes);
     subqueues.moveForward(head.abbreviated());
   }
 

@@ -13,10 +13,10 @@ import io.querator.storage.state.StoredLease;
 ///
 /// @param place the position that the item had when it first entered its subqueue
 /// @param until the group is blocked until this time, by the loop's clock
-/// @param keepsFailing whether the queue has `strict_order`, and the item would otherwise have died
-///   or has failed many times. It only decides whether the group is reported as blocked
-public record GroupHeadMarker(
-    long id, long place, ItemHead head, long until, boolean keepsFailing) {
+/// @param strikes with `strict_order`, how often the item was released since its last split, or the
+///   maximum if it would otherwise have died or has failed many times. It only decides whether the
+///   group is reported as blocked
+public record GroupHeadMarker(long id, long place, ItemHead head, long until, int strikes) {
   public static boolean is(StoredLease lease) {
     return LeaseRecord.decode(lease) instanceof LeaseRecord.GroupHead;
   }
@@ -24,7 +24,12 @@ public record GroupHeadMarker(
   /// @param clockOffset see [PartitionMemory#clockOffset]
   public static GroupHeadMarker of(LeaseRecord.GroupHead stored, ItemHead head, long clockOffset) {
     long until = stored.until() == Command.AT_ONCE ? Command.AT_ONCE : stored.until() - clockOffset;
-    return new GroupHeadMarker(stored.id(), stored.place(), head, until, stored.keepsFailing());
+    return new GroupHeadMarker(stored.id(), stored.place(), head, until, stored.strikes());
+  }
+
+  /// Whether the item keeps failing or being released, so that its group is reported as blocked.
+  boolean keepsFailing() {
+    return strikes == LeaseRecord.GroupHead.STRIKES_MAX;
   }
 
   /// Whether the item has failed. It then stays first in its group, but the group goes behind the
@@ -35,6 +40,6 @@ public record GroupHeadMarker(
 
   StoredLease stored(long clockOffset) {
     long deadline = until == Command.AT_ONCE ? until : until + clockOffset;
-    return new LeaseRecord.GroupHead(id, place, head.position(), deadline, keepsFailing).encode();
+    return new LeaseRecord.GroupHead(id, place, head.position(), deadline, strikes).encode();
   }
 }

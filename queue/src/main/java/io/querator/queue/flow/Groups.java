@@ -323,8 +323,14 @@ public final class Groups {
   }
 
   /// Whether the row at `position` has a marker with [GroupHeadMarker#keepsFailing].
-  public boolean keepsFailing(long position) {
+  boolean keepsFailing(long position) {
     return !failingHeads.isEmpty() && failingHeads.containsKey(position);
+  }
+
+  /// Returns the [GroupHeadMarker#strikes] of the row at `position`.
+  public int strikes(long position) {
+    GroupHeadMarker marker = markers.get(position);
+    return marker == null ? 0 : marker.strikes();
   }
 
   /// The marker of the row at `position` if it delays the row's group, or null.

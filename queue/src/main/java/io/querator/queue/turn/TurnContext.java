@@ -1,5 +1,7 @@
 package io.querator.queue.turn;
 
+import static io.querator.storage.state.LeaseRecord.GroupHead.STRIKES_MAX;
+
 import io.querator.queue.Command;
 import io.querator.queue.DropReason;
 import io.querator.queue.ItemId;
@@ -57,10 +59,6 @@ import org.jspecify.annotations.Nullable;
 public final class TurnContext {
   /// A shorter delay than this is treated as no delay.
   static final long IMMEDIATE_MICROS = 100_000;
-
-  /// With `strict_order`, a group is reported as blocked after this many failures of its first
-  /// item, even if that item has attempts left.
-  private static final int FAILURES_TO_REPORT = 10;
 
   private final PartitionMemory memory;
   private final QueueSettings settings;
@@ -313,7 +311,8 @@ public final class TurnContext {
     if (head.hasGroup()) {
       long until = later ? readyAt : Command.AT_ONCE;
       boolean outlasts = until - now > settings.expireMicros();
-      keepPlace(head, attempts, until, outlasts ? until + settings.expireMicros() : null, failure);
+      Long expireAt = outlasts ? until + settings.expireMicros() : null;
+      keepPlace(head, attempts, until, expireAt, failure, strikes(head, attempts, failure));
     } else if (later) {
       postpone(head, attempts, readyAt, null, failure);
     } else {
@@ -349,18 +348,28 @@ public final class TurnContext {
   ///
   /// @param expireAt the new expiry time, or null to keep the current one
   private void keepPlace(
-      ItemHead head, int attempts, long until, @Nullable Long expireAt, Failure failure) {
+      ItemHead head,
+      int attempts,
+      long until,
+      @Nullable Long expireAt,
+      Failure failure,
+      int strikes) {
     long place = memory.flow().groups.place(head.position());
-    // A split resets the attempts, and shows that the job makes progress again.
-    boolean keepsFailing =
-        settings.strictOrder()
-            && (failure.fatal()
-                || attempts >= FAILURES_TO_REPORT
-                || (attempts > 0 && memory.flow().groups.keepsFailing(head.position())));
     ItemHead moved = toTail(head.withAttempts(attempts), head.subqueue(), expireAt, failure);
-    memory.flow().addMarker(moved, place, until, keepsFailing, changes);
+    memory.flow().addMarker(moved, place, until, strikes, changes);
     arrived(moved);
     cameBack.merge(head.subqueue(), place, Math::min);
+  }
+
+  /// Returns the [GroupHeadMarker#strikes] of an item that is about to be requeued in its group.
+  private int strikes(ItemHead head, int attempts, Failure failure) {
+    if (!settings.strictOrder()) {
+      return 0;
+    }
+    int earlier = memory.flow().groups.strikes(head.position());
+    return failure.fatal() || attempts >= STRIKES_MAX
+        ? STRIKES_MAX
+        : Math.min(STRIKES_MAX, earlier + memory.releases.of(head.position()));
   }
 
   /// Returns the positions of the leased items that sort after an item of their group that was
@@ -454,7 +463,8 @@ public final class TurnContext {
 
   /// Like [#reschedule], for an item that keeps its place and blocks its group until `at`.
   void delayGroup(ItemHead head, long at) {
-    keepPlace(head, head.attempts(), at, at + settings.expireMicros(), Failure.NONE);
+    int strikes = strikes(head, head.attempts(), Failure.NONE);
+    keepPlace(head, head.attempts(), at, at + settings.expireMicros(), Failure.NONE, strikes);
   }
 
   /// Moves an item whose delay has ended to the tail of the subqueue `dueAt`.
@@ -488,7 +498,8 @@ public final class TurnContext {
     long expireAt = Math.max(now, until) + settings.expireMicros();
     boolean mayPark = waits && head.hasGroup() && (needsJobFormat || needsRoomForMarkers());
     if (head.hasGroup() && !(mayPark && parked().tryPark(head, trail.endedLease(head)))) {
-      keepPlace(head, 0, until, expireAt, Failure.NONE);
+      // The job has made progress, so it starts again without attempts and strikes.
+      keepPlace(head, 0, until, expireAt, Failure.NONE, 0);
     } else if (waits) {
       // An item whose expiry time has passed gets a new one when it wakes.
       postpone(head, 0, until, now, Failure.NONE);

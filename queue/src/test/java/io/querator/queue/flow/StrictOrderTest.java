@@ -262,6 +262,47 @@ final class StrictOrderTest {
     assertThat(blockedGroups()).isOne();
   }
 
+  private void release(int times, Duration delay, Duration hold) {
+    for (int i = 0; i < times; i++) {
+      queue.ask(new LeaseCommand.Release(List.of(lease().id()), Micros.of(delay), Micros.of(hold)));
+      loop.advance(delay.plus(hold));
+    }
+  }
+
+  @ParameterizedTest
+  @CsvSource({"PT0S, PT0S", "PT5S, PT0S", "PT0S, PT5S", "PT5S, PT5S"})
+  void reportsAGroupAfterTenReleasesEvenByDifferentOwners(Duration delay, Duration hold) {
+    queue.produce("/a/1", "/a/2");
+    release(5, delay, hold);
+    loop.restart();
+    release(4, delay, hold);
+    assertThat(blockedGroups()).isZero();
+
+    release(1, delay, hold);
+
+    assertThat(blockedGroups()).isOne();
+    release(16, delay, hold);
+    assertThat(queue.ask(new InspectCommand.WhoIsNext()).groups())
+        .singleElement()
+        .matches(GroupWait::keepsFailing);
+    assertThat(queue.work(1)).containsExactly("/a/1");
+    assertThat(blockedGroups()).isZero();
+  }
+
+  @Test
+  void countsOnlyTheReleasesSinceTheLastSplit() {
+    queue.produce("/a/1");
+    release(9, Duration.ZERO, Duration.ZERO);
+    SplitRequest sleep =
+        new SplitRequest(List.of(), "", Micros.of(MINUTE), false, "", List.of(), true);
+    queue.ask(new LeaseCommand.Split(lease().id(), sleep));
+    loop.advance(MINUTE);
+
+    release(9, Duration.ZERO, Duration.ZERO);
+
+    assertThat(blockedGroups()).isZero();
+  }
+
   @Test
   void locksOlderVersionsOutBeforeItsFirstItem() {
     loop.settle();

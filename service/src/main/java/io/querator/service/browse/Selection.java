@@ -55,8 +55,9 @@ public record Selection(
     }
     if (kind == Kind.RETRYING) {
       // An item of a group waits for its back-off among the queued items.
+      boolean inGroups = stats.retrying().inGroups() + stats.retrying().blockedGroups() > 0;
       return Stream.of(Kind.SCHEDULED, Kind.READY)
-          .filter(part -> part == Kind.SCHEDULED || stats.retrying().inGroups() > 0)
+          .filter(part -> part == Kind.SCHEDULED || inGroups)
           .flatMap(
               part -> new Selection(part, filter, false).sources(partition, marks, from).stream())
           .toList();

@@ -1,6 +1,7 @@
 package io.querator.storage.state;
 
 import io.querator.storage.item.Position;
+import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /// A piece of a partition's state that is stored as a row of the `lease` table.
@@ -40,7 +41,7 @@ public sealed interface LeaseRecord {
               Position.notReady(numbers[0]),
               Position.notReady(numbers[1]),
               row.deadline(),
-              row.client().equals(GroupHead.KEEPS_FAILING));
+              Math.max(0, GroupHead.STRIKES.indexOf(row.client())));
       case SUBQUEUES_MARK, NOT_QUEUED_MARK ->
           new LowWaterMark(row.id(), kind, Position.notReady(numbers[0]));
       case LAYOUT_VERSION, LIMITS_VERSION ->
@@ -75,10 +76,15 @@ public sealed interface LeaseRecord {
   /// @param place the position that defines the item's place in the group
   /// @param position the current position of the item's row
   /// @param until the group is blocked until then, in microseconds by the database's clock, or 0
-  /// @param keepsFailing whether the group is reported as blocked; only with `strict_order`
-  record GroupHead(long id, long place, long position, long until, boolean keepsFailing)
+  /// @param strikes from 0 to [#STRIKES_MAX], at which the group is reported as blocked. Only with
+  ///   `strict_order`
+  record GroupHead(long id, long place, long position, long until, int strikes)
       implements LeaseRecord {
-    private static final String KEEPS_FAILING = "keeps_failing";
+    public static final int STRIKES_MAX = 10;
+
+    /// The stored text for each number of strikes.
+    private static final List<String> STRIKES =
+        List.of("", "1", "2", "3", "4", "5", "6", "7", "8", "9", "keeps_failing");
 
     @Override
     public LeaseRecordKind kind() {
@@ -88,12 +94,7 @@ public sealed interface LeaseRecord {
     @Override
     public StoredLease encode() {
       return row(
-          this,
-          keepsFailing ? KEEPS_FAILING : "",
-          until,
-          Position.number(place),
-          Position.number(position),
-          id);
+          this, STRIKES.get(strikes), until, Position.number(place), Position.number(position), id);
     }
   }
 

@@ -40,9 +40,11 @@ final class StoredRecordsTest {
     long five = Position.notReady(5);
     assertStoredAs(new LeaseRecord.Seal(9, "moving"), "9 'moving' 0 [9] [0]");
     assertStoredAs(
-        new LeaseRecord.GroupHead(9, five, five + 1, 77, false), "9 '' 77 [5, 6, 9] [0, 0, 1]");
+        new LeaseRecord.GroupHead(9, five, five + 1, 77, 0), "9 '' 77 [5, 6, 9] [0, 0, 1]");
     assertStoredAs(
-        new LeaseRecord.GroupHead(9, five, five + 1, 77, true),
+        new LeaseRecord.GroupHead(9, five, five + 1, 77, 9), "9 '9' 77 [5, 6, 9] [0, 0, 1]");
+    assertStoredAs(
+        new LeaseRecord.GroupHead(9, five, five + 1, 77, 10),
         "9 'keeps_failing' 77 [5, 6, 9] [0, 0, 1]");
     assertStoredAs(
         new LeaseRecord.LowWaterMark(9, LeaseRecordKind.SUBQUEUES_MARK, five),

@@ -163,7 +163,7 @@ public final class UniqueProduce {
         && head.subqueue() == old.subqueue()
         && flow.groups.hasSpareMarkers()) {
       flow.subqueues.remove(head);
-      flow.addMarker(head, place, Command.AT_ONCE, false, turn.changes());
+      flow.addMarker(head, place, Command.AT_ONCE, 0, turn.changes());
       flow.add(head);
     }
     return head;

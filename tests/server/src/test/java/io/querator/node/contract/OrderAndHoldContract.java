@@ -17,6 +17,7 @@ import io.querator.client.message.QueuesPutRequest;
 import io.querator.client.message.StorageItem;
 import io.querator.client.message.StorageItemsImportRequest;
 import io.querator.client.message.StorageItemsRunRequest;
+import io.querator.client.message.StorageItemsSearchRequest;
 import io.querator.node.contract.ChainCalls.Leased;
 import java.time.Duration;
 import java.util.List;
@@ -65,6 +66,10 @@ public abstract class OrderAndHoldContract {
   }
 
   private void release(Leased leased, String hold) {
+    release(leased, "", hold);
+  }
+
+  private void release(Leased leased, String delay, String hold) {
     calls()
         .client()
         .release(
@@ -72,6 +77,7 @@ public abstract class OrderAndHoldContract {
                 .setQueueName(leased.queue())
                 .setPartition(leased.partition())
                 .addIds(leased.item().getId())
+                .setDelay(delay)
                 .setHold(hold)
                 .build());
   }
@@ -105,6 +111,31 @@ public abstract class OrderAndHoldContract {
     assertThat(work(queue)).isEqualTo("paid");
     assertThat(calls().figures(queue).getBlockedGroups()).isZero();
     assertThat(calls().figures(queue).getDead()).isZero();
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"", "1h"})
+  void anItemThatIsAlwaysGivenBackBlocksItsGroup(String lastDelay) {
+    String queue = calls().queue(put -> put.setStrictOrder(true).setRequestedPartitions(3));
+    String first = produce(queue, "order-17", "created", 3);
+    produce(queue, "order-17", "paid", 3);
+
+    for (int releases = 1; releases <= 10; releases++) {
+      release(calls().lease(queue), releases < 10 ? "" : lastDelay, "");
+    }
+
+    QueueReason reason = awaitReason(queue, "group_blocked");
+    assertThat(reason.getText()).contains("group 'order-17'", "workers keep giving back");
+    assertThat(reason.getAdvice()).contains("rate limit");
+    var figures = calls().explain(queue, "").getFigures();
+    assertThat(figures.getNoticesList()).contains("group_blocked");
+    assertThat(figures.getBlockedGroups()).isOne();
+    var search = StorageItemsSearchRequest.newBuilder().setQueueName(queue).setState("retrying");
+    await()
+        .untilAsserted(() ->
+            assertThat(calls().client().searchItems(search.build()).getItemsList())
+                .extracting(found -> found.getItem().getOrigin())
+                .containsExactly(first));
   }
 
   @Test
@@ -176,8 +207,10 @@ public abstract class OrderAndHoldContract {
       release(calls().lease(queue), "1h");
     }
     ChainCalls worker = calls();
-    var waiting = CompletableFuture.supplyAsync(() -> worker.lease(queue), Thread::startVirtualThread);
-    assertThat(awaitReason(queue, "deliveries_held").getAdvice()).contains("rate limit", "queue.resume");
+    var waiting =
+        CompletableFuture.supplyAsync(() -> worker.lease(queue), Thread::startVirtualThread);
+    assertThat(awaitReason(queue, "deliveries_held").getAdvice())
+        .contains("rate limit", "queue.resume");
     assertDeliversNothing(queue);
 
     resume(queue);
@@ -194,7 +227,9 @@ public abstract class OrderAndHoldContract {
     calls().produce(queue, "job");
     release(calls().lease(queue), "1h");
 
-    calls().client().putQueue(QueuesPutRequest.newBuilder().setQueueName(queue).setMaxAttempts(7).build());
+    calls()
+        .client()
+        .putQueue(QueuesPutRequest.newBuilder().setQueueName(queue).setMaxAttempts(7).build());
     QueuePauseRequest.Builder pause = QueuePauseRequest.newBuilder().setQueueName(queue);
     calls().client().pause(pause.setLease(true).build());
     calls().client().pause(pause.setLease(false).setProduce(true).build());

@@ -112,7 +112,11 @@ public class ExplainIT {
                   .noneMatch(reason -> reason.getAdvice().contains("Start"))
                   .anySatisfy(reason ->
                       assertThat(reason.getAdvice())
-                          .contains("logs name that kind or argument", "retired", "has no keep"))
+                          .contains(
+                              "logs name that kind or argument",
+                              "retired",
+                              "rate limit",
+                              "has no keep"))
                   .extracting(QueueReason::getText)
                   .contains("Workers have given back 1 item of the kind 'purge', up to 3 times."));
     }
