@@ -20,6 +20,7 @@ import io.querator.client.message.QueueLeaseItem;
 import io.querator.client.message.QueuePauseRequest;
 import io.querator.client.message.QueueProduceItem;
 import io.querator.client.message.QueueRedriveRequest;
+import io.querator.client.message.QueueReleaseRequest;
 import io.querator.client.message.QueueTenant;
 import io.querator.client.message.QueuesInfoRequest;
 import io.querator.client.message.RoleBindingCreateRequest;
@@ -527,6 +528,26 @@ class DashboardIT {
     tab.fill("sure", queue.name());
     tab.confirm();
     assertThat(queue.total()).isZero();
+  }
+
+  @Test
+  void resumesAQueueThatAWorkerHolds() {
+    TestQueue queue = server.queue();
+    queue.produce("limited");
+    server
+        .api()
+        .ok(
+            Call.QUEUE_RELEASE,
+            QueueReleaseRequest.newBuilder()
+                .setQueueName(queue.name())
+                .addIds(queue.leaseOne().getId())
+                .setHold("1h"));
+    tab.open(hash(queue));
+
+    tab.press("Resume");
+    tab.confirm();
+
+    assertThat(queue.leaseOne().getAttempts()).isOne();
   }
 
   @Test
