@@ -68,6 +68,12 @@
           <scope>test</scope>
         </dependency>
         <dependency>
+          <groupId>io.querator</groupId>
+          <artifactId>querator-service</artifactId>
+          <type>test-jar</type>
+          <scope>test</scope>
+        </dependency>
+        <dependency>
           <groupId>ch.qos.logback</groupId>
           <artifactId>logback-classic</artifactId>
           <scope>test</scope>

@@ -44,7 +44,7 @@
           <forkCount>2</forkCount>
         </configuration>
       </plugin>
-      <!-- The node's tests use its test doubles. -->
+      <!-- The tests of the API and of the node use its test doubles. -->
       <plugin>
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-jar-plugin</artifactId>

@@ -115,6 +115,14 @@ public final class Refusals {
     };
   }
 
+  /// Returns the error for a lease that ran out before it could be delivered.
+  public static ReplyException leaseRanOut() {
+    return retry(
+        RefusalCode.NOT_FINISHED,
+        "the lease ran out before it could be delivered; try again, and use a longer lease_timeout"
+            + " if this recurs");
+  }
+
   /// Returns the error for a call that timed out during its commit, so that its outcome is unknown.
   public static ReplyException perhapsDone() {
     return ReplyException.retry(

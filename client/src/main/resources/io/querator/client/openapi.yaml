@@ -197,6 +197,7 @@ paths:
         - 454 namespace quota exceeded; '<n>' allows <limit> waiting calls, try again later
         - 454 request timeout; no items are in the queue, try again
         - 454 request timeout; the request was not finished in time, try again
+        - 454 the lease ran out before it could be delivered; try again, and use a longer lease_timeout if this recurs
         - $ref: '#/components/x-messages/partition'
   /v1/queue.complete:
     post:
@@ -511,6 +512,7 @@ paths:
         - 400 duplicate client id; a client cannot make multiple leased requests to the same queue
         - 454 namespace quota exceeded; '<n>' allows <limit> waiting calls, try again later
         - 454 request timeout; the request was not finished in time, try again
+        - 454 the lease ran out before it could be delivered; try again, and use a longer lease_timeout if this recurs
         - $ref: '#/components/x-messages/partition'
   /v1/queue.split:
     post:

@@ -261,12 +261,18 @@ public sealed interface LeaseCommand<R> extends Command<R> {
   }
 
   /// Cancels a lease whose response never reached the worker. Its items become ready in their old
-  /// places, and the attempt does not count.
+  /// places, and the attempt does not count. Returns false if that lease has already ended.
   ///
-  /// @param ids the ids of one or more of the lease's items
-  /// @param deadline the lease's deadline, so that a later lease of the same items is not
-  ///   cancelled. With 0, any lease is cancelled
-  record GiveBack(List<ItemId> ids, long deadline) implements LeaseCommand<Boolean> {
+  /// Any owner of the partition can execute the command, and it is safe to repeat.
+  ///
+  /// @param ids the ids of the lease's items, which they may also have under a later lease
+  /// @param lease the id of the stored lease, or [#UNNAMED]
+  /// @param deadline the lease's deadline, by the calendar time of the node that granted it
+  record GiveBack(List<ItemId> ids, long lease, long deadline) implements LeaseCommand<Boolean> {
+    /// Previous release: its nodes do not exchange the ids of leases. Such a lease is recognized by
+    /// its deadline, which only the owner that granted it can do. The deadline 0 matches any lease.
+    public static final long UNNAMED = 0;
+
     public GiveBack {
       ids = List.copyOf(ids);
     }
@@ -274,6 +280,7 @@ public sealed interface LeaseCommand<R> extends Command<R> {
     public static GiveBack of(LeaseAnswer.Leased leased) {
       return new GiveBack(
           leased.items().stream().map(LeasedItem::id).toList(),
+          leased.lease(),
           leased.items().getFirst().deadline());
     }
 

@@ -418,6 +418,17 @@ public final class Partition {
     return ended.copy();
   }
 
+  /// Returns the leases that no worker has received, and that the loop could not cancel, for
+  /// example because it was fenced. The caller must give them back to the next owner.
+  ///
+  /// @throws IllegalStateException if the loop has not [#ended]
+  public List<LeaseCommand.GiveBack> undelivered() {
+    if (!ended.isDone()) {
+      throw new IllegalStateException("the loop of partition " + key + " still runs");
+    }
+    return loop.undelivered();
+  }
+
   private void run() {
     try {
       while (closing.get() == null && !loop.isClosed()) {

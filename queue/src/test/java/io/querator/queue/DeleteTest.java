@@ -4,7 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.querator.queue.AddCommand.NewItem;
 import io.querator.queue.AddCommand.Produce;
-import io.querator.queue.LeaseCommand.GiveBack;
 import io.querator.queue.LeaseCommand.Release;
 import io.querator.queue.Outcome.Done;
 import io.querator.queue.RemovalCommand.Delete;
@@ -44,7 +43,7 @@ final class DeleteTest {
     LoopHarness partition = LoopHarness.simple();
     partition.produce("a", "b", "c");
     List<ItemId> ids = ids(partition.lease(3));
-    partition.call(new GiveBack(ids, 0));
+    partition.call(partition.giveBack(ids));
     partition.lease(1);
 
     partition.submit(new Release(ids.subList(0, 1), 0));

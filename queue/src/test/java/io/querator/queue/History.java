@@ -6,6 +6,7 @@ import io.querator.queue.AddCommand.ImportItem;
 import io.querator.queue.AddCommand.NewItem;
 import io.querator.queue.AddCommand.RequestKey;
 import io.querator.queue.LeaseCommand.Extended;
+import io.querator.queue.LeaseCommand.GiveBack;
 import io.querator.queue.LeaseCommand.RetryItem;
 import io.querator.queue.RemovalCommand.RedriveItem;
 import io.querator.queue.cron.CronRun;
@@ -394,7 +395,7 @@ final class History {
     if (answer instanceof LeaseAnswer.Leased leased) {
       assertThat(leased.items()).hasSizeBetween(1, waiter.batchSize);
       if (faults.on && random.nextInt(8) == 0) {
-        decline(leased.items());
+        decline(GiveBack.of(leased));
       } else {
         model.leased(leased.items());
       }
@@ -403,15 +404,12 @@ final class History {
   }
 
   /// The client was told by another node, and had gone.
-  private void decline(List<LeasedItem> items) {
+  private void decline(GiveBack lease) {
     faults.uncertain = true;
-    List<ItemId> ids = items.stream().map(LeasedItem::id).toList();
-    Side side = ids.getFirst().partition().equals(SOURCE) ? source : dead;
-    submit(side, new LeaseCommand.GiveBack(ids, items.getFirst().deadline()), _ -> {});
+    submit(lease.ids().getFirst().partition().equals(SOURCE) ? source : dead, lease, _ -> {});
   }
 
-  /// Clients go while their leases are written. No two turns are written at the same moment: a
-  /// lease is told from a later one of the same items by its deadline.
+  /// Clients go while their leases are written.
   private void whileATurnIsWritten() {
     clock.advance(Duration.ofNanos(1_000));
     for (Waiter waiter : waiters.keySet()) {

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.querator.queue.AddCommand.NewItem;
 import io.querator.queue.AddCommand.Produce;
+import io.querator.queue.LeaseCommand.GiveBack;
 import io.querator.queue.budget.MemoryPools;
 import io.querator.queue.cron.RunTargets;
 import io.querator.queue.loop.Mailbox;
@@ -30,11 +31,13 @@ import io.querator.storage.PartitionKey;
 import io.querator.storage.PartitionStore;
 import io.querator.storage.item.ItemContent;
 import io.querator.storage.item.ItemHead;
+import io.querator.storage.item.Position;
 import io.querator.storage.item.PositionRange;
 import io.querator.storage.memory.MemoryPartitionStore;
 import io.querator.storage.setting.ByteSize;
 import io.querator.storage.state.KeyEntry;
 import io.querator.storage.state.KeyKind;
+import io.querator.storage.state.LeaseRecord;
 import io.querator.storage.state.LowWater;
 import io.querator.storage.state.StateEntry;
 import io.querator.storage.state.StateKind;
@@ -45,6 +48,7 @@ import java.time.Instant;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -339,6 +343,18 @@ public final class LoopHarness {
       room.leave(waiter, Outcome.Reason.TIMEOUT);
     }
     return items;
+  }
+
+  /// Returns the command that gives back the newest stored lease of these items.
+  public GiveBack giveBack(List<ItemId> ids) {
+    long number = Position.number(ids.getFirst().position());
+    StoredLease lease =
+        storedLeases().stream()
+            .filter(one -> LeaseRecord.decode(one) == null)
+            .filter(one -> Arrays.binarySearch(one.positions(), number) >= 0)
+            .max(Comparator.comparingLong(StoredLease::id))
+            .orElseThrow();
+    return new GiveBack(ids, lease.id(), lease.deadline());
   }
 
   public static List<LeasedItem> items(Waiter waiter) {

@@ -6,6 +6,9 @@ import io.querator.queue.LeaseCommand.Complete;
 import io.querator.queue.LeaseCommand.GiveBack;
 import io.querator.queue.Outcome.Done;
 import io.querator.queue.RemovalCommand.Clear;
+import io.querator.queue.loop.Mailbox;
+import io.querator.queue.loop.PartitionLoop;
+import io.querator.queue.loop.Submission;
 import io.querator.queue.waiting.LeaseAnswer;
 import io.querator.queue.waiting.Waiter;
 import io.querator.storage.Faults.CommitFault;
@@ -59,7 +62,7 @@ final class TakeBackTest {
     partition.produce("a", "b", "c");
     List<ItemId> ids = partition.lease(2).stream().map(LeasedItem::id).toList();
 
-    partition.call(new GiveBack(ids, 0));
+    partition.call(partition.giveBack(ids));
     partition.settle();
 
     assertInOrder(partition, "a", "b", "c");
@@ -71,13 +74,13 @@ final class TakeBackTest {
     LoopHarness partition = partition();
     partition.produce("a");
     LeasedItem first = partition.lease(1).getFirst();
-    GiveBack giveBack = new GiveBack(List.of(first.id()), first.deadline());
-    partition.call(giveBack);
-    partition.advance(Duration.ofSeconds(1));
+    GiveBack giveBack = partition.giveBack(List.of(first.id()));
+    assertThat(partition.call(giveBack)).isEqualTo(new Done<>(true));
     LeasedItem second = partition.lease(1).getFirst();
 
-    partition.call(giveBack);
+    assertThat(partition.call(giveBack)).isEqualTo(new Done<>(false));
 
+    assertThat(second.deadline()).isEqualTo(first.deadline());
     assertThat(second.id()).isEqualTo(first.id());
     assertThat(partition.call(new Complete(List.of(second.id())))).isEqualTo(new Done<>(List.of()));
   }
@@ -111,7 +114,7 @@ final class TakeBackTest {
     List<ItemId> ids = partition.lease(1).stream().map(LeasedItem::id).toList();
 
     partition.nextCommit = fault;
-    partition.call(new GiveBack(ids, 0));
+    partition.call(partition.giveBack(ids));
     partition.advance(Duration.ofSeconds(1));
 
     assertInOrder(partition, "a", "b");
@@ -143,6 +146,124 @@ final class TakeBackTest {
   }
 
   @Test
+  void isGivenBackToAnOwnerWithAnotherClock() {
+    LoopHarness partition = partition();
+    partition.produce("a", "b");
+    Waiter waiter = partition.wait("on another node", 1);
+    partition.settle();
+    GiveBack lease = GiveBack.of((LeaseAnswer.Leased) waiter.answer().join());
+    partition.databaseLead = Duration.ofMillis(3);
+    partition.restart();
+
+    assertThat(partition.call(lease)).isEqualTo(new Done<>(true));
+
+    assertInOrder(partition, "a", "b");
+  }
+
+  @Test
+  void isRecognizedByItsDeadlineIfANodeOfThePreviousReleaseGivesItBack() {
+    LoopHarness partition = partition();
+    partition.produce("a", "b");
+    LeasedItem item = partition.lease(1).getFirst();
+    List<ItemId> ids = List.of(item.id());
+
+    assertThat(partition.call(new GiveBack(ids, GiveBack.UNNAMED, item.deadline() - 1)))
+        .isEqualTo(new Done<>(false));
+    partition.call(new GiveBack(ids, GiveBack.UNNAMED, item.deadline()));
+
+    assertInOrder(partition, "a", "b");
+  }
+
+  @Test
+  void isRecognizedAfterItsOwnerHasStoredItAgain() {
+    LoopHarness partition = partition();
+    partition.produce("a", "b");
+    List<ItemId> ids = partition.lease(2).stream().map(LeasedItem::id).toList();
+    GiveBack lease = partition.giveBack(ids);
+    partition.call(new LeaseCommand.Release(ids.subList(0, 1), 0));
+
+    assertThat(partition.call(lease)).isEqualTo(new Done<>(true));
+
+    assertInOrder(partition, "a", "b");
+  }
+
+  @Test
+  void isLeftToTheNextOwnerByALoopThatWasFenced() {
+    LoopHarness partition = partition();
+    partition.produce("delivered", "a", "b");
+    partition.lease(1);
+    leaseAndHangUp(partition, 1);
+    PartitionLoop fenced = partition.loop;
+    partition.takeOver(SETTINGS);
+
+    fenced.step();
+    assertThat(fenced.isClosed()).isTrue();
+    fenced.undelivered().forEach(partition::call);
+
+    assertThat(partition.loop.stats().leased()).isEqualTo(1);
+    assertInOrder(partition, "a", "b");
+  }
+
+  @Test
+  void isLeftToTheNextOwnerIfTheOutcomeOfItsCommitIsUnknown() {
+    LoopHarness partition = partition();
+    partition.produce("a", "b");
+    Waiter waiter = partition.wait("gone", 1);
+    partition.nextCommit = CommitFault.UNAVAILABLE_COMMITTED;
+    partition.loop.step();
+    partition.room.abandon(waiter);
+    PartitionLoop failed = partition.loop;
+    partition.restart();
+    assertThat(partition.loop.stats().leased()).isEqualTo(1);
+
+    failed.undelivered().forEach(partition::call);
+
+    assertInOrder(partition, "a", "b");
+  }
+
+  /// The replaced owner knows the item under an earlier lease.
+  @Test
+  void isNotReportedAsEndedByAnOwnerThatWasReplaced() {
+    LoopHarness partition = partition();
+    partition.produce("a");
+    List<ItemId> ids = List.of(partition.lease(1).getFirst().id());
+    PartitionLoop replaced = partition.loop;
+    Mailbox itsMailbox = partition.mailbox;
+    partition.takeOver(SETTINGS);
+    partition.call(partition.giveBack(ids));
+    partition.lease(1);
+
+    Submission<Boolean> giveBack = new Submission<>(partition.giveBack(ids), Long.MAX_VALUE);
+    itsMailbox.offer(giveBack);
+    replaced.step();
+
+    assertThat(giveBack.outcome.join()).isEqualTo(new Outcome.NotExecuted<>(Outcome.Reason.MOVED));
+  }
+
+  @Test
+  void isNotDeliveredIfItRanOutDuringItsCommit() {
+    LoopHarness partition = partition();
+    partition.produce("a", "b");
+    Waiter waiter = partition.wait("patient", 1);
+
+    partition.duringCommit = () -> partition.clock.advance(LONG.plusSeconds(1));
+    partition.loop.step();
+    partition.duringCommit = () -> {};
+    partition.settle();
+
+    assertThat(waiter.answer().join()).isEqualTo(new LeaseAnswer.RanOut());
+    assertInOrder(partition, "a", "b");
+  }
+
+  @Test
+  void isDeliveredIfTheCallerAskedForZeroSeconds() {
+    LoopHarness partition = partition();
+    partition.produce("a");
+
+    assertInOrder(partition.lease(1, Duration.ZERO), "a");
+  }
+
+  @Test
   void isNotTakenForGarbageBelowALowWaterMark() {
     LoopHarness partition = partition();
     partition.produce("a", "b", "c", "d");
@@ -153,7 +274,7 @@ final class TakeBackTest {
     partition.advance(Duration.ofSeconds(20));
     partition.call(new Complete(others.subList(1, 2)));
 
-    partition.call(new GiveBack(List.of(first), 0));
+    partition.call(partition.giveBack(List.of(first)));
     partition.restart();
     partition.advance(Duration.ofMinutes(2));
 
@@ -168,7 +289,7 @@ final class TakeBackTest {
     partition.call(new Clear(true, false, false));
     partition.produce("c");
 
-    partition.call(new GiveBack(List.of(leased), 0));
+    partition.call(partition.giveBack(List.of(leased)));
     partition.restart();
     partition.advance(Duration.ofMinutes(2));
 
@@ -185,7 +306,7 @@ final class TakeBackTest {
     partition.advance(Duration.ofMinutes(6));
     assertThat(partition.loop.stats().total()).as("not while it is leased").isEqualTo(2);
 
-    partition.call(new GiveBack(List.of(leased), 0));
+    partition.call(partition.giveBack(List.of(leased)));
     partition.settle();
 
     assertThat(partition.loop.stats().total()).isEqualTo(1);

@@ -33,6 +33,8 @@ import io.querator.service.catalog.RevertedDefinitions;
 import io.querator.service.catalog.StoredPartitions;
 import io.querator.service.job.JobLocator;
 import io.querator.service.join.JoinWatch;
+import io.querator.service.lease.ForwardedLeases;
+import io.querator.service.lease.GiveBacks;
 import io.querator.service.lease.ReadyHints;
 import io.querator.service.lease.WaitingCall;
 import io.querator.service.lease.WaitingClients;
@@ -146,6 +148,8 @@ public final class NodeService implements AutoCloseable {
   private final OwnerTasks ownerTasks;
   private final WaitingClients clients;
   private final ReadyHints hints;
+  private final GiveBacks giveBacks;
+  private final ForwardedLeases forwardedLeases;
   private final ClusterStats stats;
   private final ClusterFindings clusterFindings;
   private final ClusterMember member;
@@ -185,6 +189,8 @@ public final class NodeService implements AutoCloseable {
     ownerTasks = new OwnerTasks(thread, queues, clock);
     clients = new WaitingClients(clock, this::yieldsOn);
     hints = new ReadyHints(queues, peers);
+    giveBacks = new GiveBacks(peers, clock);
+    forwardedLeases = new ForwardedLeases(queues, peers, giveBacks, clock);
     missing = new MissingPartitions(storages, queues, thread);
     DatabaseClocks databaseClocks = new DatabaseClocks(clock, DATABASE_CLOCK_KEPT);
     clocks = new ClockWatch(databaseClocks, setup.storages().getFirst());
@@ -278,7 +284,17 @@ public final class NodeService implements AutoCloseable {
     Catalogue catalogue = setup.catalogue();
     int waitersMax = setup.settings().waitersPerQueueMax();
     QueueUpdater updater =
-        new QueueUpdater(thread, queues, assignment, peers, clients, hints, clock, waitersMax);
+        new QueueUpdater(
+            thread,
+            queues,
+            assignment,
+            peers,
+            clients,
+            hints,
+            giveBacks,
+            forwardedLeases,
+            clock,
+            waitersMax);
     RevertedDefinitions reverted =
         new RevertedDefinitions(
             catalogue, setup.storages().getFirst().name(), losses, clock.calendar());
@@ -556,6 +572,10 @@ public final class NodeService implements AutoCloseable {
     return admission;
   }
 
+  public ForwardedLeases forwardedLeases() {
+    return forwardedLeases;
+  }
+
   public PartitionRouter router() {
     return router;
   }
@@ -710,6 +730,7 @@ public final class NodeService implements AutoCloseable {
   /// @param timeout how long to wait for the partitions to close
   public void close(Duration timeout) {
     drain(ending == Reason.LEFT);
+    giveBacks.close();
     // Once the service thread has stopped, no other thread changes queues or slots.
     thread.close();
     CompletableFuture<?> ended =

@@ -138,7 +138,14 @@ public final class ServedQueue {
         new PartitionSelector(
             () -> Micros.of(clock.calendar().instant()) - view.settings().flow().patienceMicros(),
             new TenantSelector(() -> ThreadLocalRandom.current().nextLong()));
-    leases = new LeaseCalls(() -> view.slots(), selector, clock, waitersMax, otherNodes);
+    leases =
+        new LeaseCalls(
+            () -> view.slots(),
+            () -> view.settings().leaseTimeout(),
+            selector,
+            clock,
+            waitersMax,
+            otherNodes);
     PartitionRouter router = new PartitionRouter(otherNodes.peers(), clock);
     produces = new ProduceCalls(() -> view, selector, clock, router);
     affinityKeys = new AffinityCalls(this::view, produces, router);
@@ -369,7 +376,12 @@ public final class ServedQueue {
         : counted(completing, () -> leases.next(slot, command, waits, deadline));
   }
 
-  /// Cancels a lease whose response did not reach the client.
+  /// See [LeaseCalls#unlessRunOut]. The caller of [#next] must check its result with this.
+  public LeaseAnswer unlessRunOut(Waiter waiter, LeaseAnswer answer) {
+    return leases.unlessRunOut(waiter, answer);
+  }
+
+  /// See [LeaseCalls#giveBack].
   public void giveBack(GiveBack lease) {
     leases.giveBack(lease);
   }

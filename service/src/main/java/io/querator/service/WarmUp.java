@@ -157,7 +157,7 @@ final class WarmUp {
     Waiter waiter = new Waiter(owner, 1);
     room.park(waiter);
     partition.wake();
-    if (await(waiter.answer()) instanceof LeaseAnswer.Leased(_, var items)) {
+    if (await(waiter.answer()) instanceof LeaseAnswer.Leased(_, var items, _, _)) {
       List<ItemId> ids = items.stream().map(LeasedItem::id).toList();
       partition.call(new Complete(ids), now + 2 * WAIT_MICROS);
     }

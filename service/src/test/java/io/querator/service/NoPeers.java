@@ -3,7 +3,6 @@ package io.querator.service;
 import io.querator.cluster.NodeId;
 import io.querator.queue.Command;
 import io.querator.queue.ItemId;
-import io.querator.queue.LeaseCommand.GiveBack;
 import io.querator.queue.Outcome;
 import io.querator.queue.Outcome.NotExecuted;
 import io.querator.queue.Outcome.Reason;
@@ -15,6 +14,7 @@ import io.querator.service.catalog.QueueSeals;
 import io.querator.service.job.Job;
 import io.querator.service.job.JobQuery;
 import io.querator.service.join.PartSearch;
+import io.querator.service.lease.ForwardedLeases;
 import io.querator.service.lease.WaitingCall;
 import io.querator.service.routing.PartitionSlot;
 import io.querator.service.routing.Peers;
@@ -54,7 +54,8 @@ public final class NoPeers implements Peers {
   }
 
   @Override
-  public LeaseAnswer lease(Target target, Waiter waiter, long deadline) {
+  public LeaseAnswer lease(
+      Target target, Waiter waiter, long deadline, ForwardedLeases.Request request) {
     return new LeaseAnswer.Ended(Reason.MOVED);
   }
 
@@ -84,7 +85,7 @@ public final class NoPeers implements Peers {
   }
 
   @Override
-  public void giveBack(Target target, GiveBack lease) {
+  public boolean withdraw(NodeId node, long number) {
     throw new IllegalStateException("nothing is leased elsewhere");
   }
 

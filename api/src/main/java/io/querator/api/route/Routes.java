@@ -47,14 +47,26 @@ public final class Routes {
   /// runs on this node, and reports that.
   public <Q extends Message, A extends Message> CallHandler<Q, A> toOwner(
       Call<Q, A> call, Address<Q> address, CallHandler<Q, A> handler) {
+    return toOwner(call, address, handler, forwarding::forward);
+  }
+
+  /// Like [#toOwner(Call, Address, CallHandler)], for a call that has work to do around each
+  /// attempt to forward it.
+  ///
+  /// @param send makes one attempt with [#forwarding]
+  public <Q extends Message, A extends Message> CallHandler<Q, A> toOwner(
+      Call<Q, A> call,
+      Address<Q> address,
+      CallHandler<Q, A> handler,
+      BiFunction<NodeId, Forward<A>, A> send) {
     return (request, context) ->
-        toOwner(
+        route(
             address,
             request,
             context,
             () -> handler.handle(request, context),
             (owner, slot) ->
-                forwarding.forward(
+                send.apply(
                     owner,
                     new Forward<>(
                         call, request, context, slot, address.timeout().apply(request), "")));
@@ -66,7 +78,7 @@ public final class Routes {
   public <Q extends Message, E extends Message> ListHandler<Q, E> listToOwner(
       Call<Q, ?> call, Address<Q> address, E element, ListHandler<Q, E> handler) {
     return (request, context, elements) ->
-        toOwner(
+        route(
             address,
             request,
             context,
@@ -98,7 +110,7 @@ public final class Routes {
     return new NodeCall<>(router, forwarding, call, timeout);
   }
 
-  private <Q, T> T toOwner(
+  private <Q, T> T route(
       Address<Q> address,
       Q request,
       RequestContext context,
@@ -155,7 +167,7 @@ public final class Routes {
     return router;
   }
 
-  Forwarding forwarding() {
+  public Forwarding forwarding() {
     return forwarding;
   }
 }

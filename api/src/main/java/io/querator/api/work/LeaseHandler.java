@@ -124,15 +124,19 @@ public record LeaseHandler(
       ServedQueue queue, Waiter waiter, LeaseResult result, RequestContext context) {
     return switch (result) {
       case LeaseResult.Answered(LeaseAnswer.Leased leased) -> {
-        // The action must not keep the payloads reachable.
-        GiveBack lease = GiveBack.of(leased);
-        context.disconnect().onUnanswered(() -> queue.giveBack(lease));
+        giveBackIfUnanswered(queue, GiveBack.of(leased), context);
         yield messages.of(queue, waiter, leased, context);
       }
+      case LeaseResult.Answered(LeaseAnswer.RanOut()) -> throw Refusals.leaseRanOut();
       case LeaseResult.Answered(LeaseAnswer.Ended(var reason)) -> throw Refusals.noLease(reason);
       case LeaseResult.Answered(LeaseAnswer.Unknown()) -> throw Refusals.perhapsDone();
       case LeaseResult.Refused refused -> throw refusal(refused);
     };
+  }
+
+  /// Gives `lease` back if the call fails after all, or its response cannot be sent.
+  static void giveBackIfUnanswered(ServedQueue queue, GiveBack lease, RequestContext context) {
+    context.disconnect().onUnanswered(() -> queue.giveBack(lease));
   }
 
   static ReplyException refusal(LeaseResult.Refused refused) {

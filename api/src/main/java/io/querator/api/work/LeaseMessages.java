@@ -11,18 +11,18 @@ import io.querator.client.message.QueueLeaseResponse;
 import io.querator.cluster.Release;
 import io.querator.queue.IdTexts;
 import io.querator.queue.LeasedItem;
+import io.querator.queue.time.NodeClock;
 import io.querator.queue.waiting.LeaseAnswer;
 import io.querator.queue.waiting.Waiter;
 import io.querator.service.ServedQueue;
 import io.querator.storage.Micros;
 import io.querator.storage.item.ItemExtra;
-import java.time.InstantSource;
 import java.util.function.Predicate;
 
 /// Converts leases to API messages.
 ///
 /// @param clusterSupports whether all nodes of the cluster have the features of a release
-public record LeaseMessages(InstantSource clock, Predicate<Release> clusterSupports) {
+public record LeaseMessages(NodeClock clock, Predicate<Release> clusterSupports) {
   QueueLeaseResponse of(
       ServedQueue queue, Waiter request, LeaseAnswer.Leased leased, RequestContext context) {
     boolean usesSqs = !queue.record().definition().options().sqs().isEmpty();
@@ -33,9 +33,10 @@ public record LeaseMessages(InstantSource clock, Predicate<Release> clusterSuppo
     boolean keeps = queue.settings().keeping().keeps();
     boolean canLoop = supported && clusterSupports.test(Release.V0_5);
     IdTexts ids = new IdTexts();
+    String left = context.optionalFields() ? leftUntil(leased.endsAt()) : "";
     Times times = null;
     for (LeasedItem item : leased.items()) {
-      times = times != null && times.fit(item) ? times : times(item, context);
+      times = times != null && times.fit(item) ? times : times(item);
       QueueLeaseItem.Builder message =
           QueueLeaseItem.newBuilder()
               .setEncoding(item.content().encoding())
@@ -52,7 +53,7 @@ public record LeaseMessages(InstantSource clock, Predicate<Release> clusterSuppo
           message.setHasCheckpoints(extra.chain().hadCheckpoints()).setCanLoop(canLoop);
           message.setLastAttempt(queue.settings().isLastAttempt(item.attempts()));
         }
-        message.setLeaseLeft(times.left());
+        message.setLeaseLeft(left);
         if (usesSqs || message.getAttributesCount() > 0) {
           message.setMessageId(MessageId.of(message.getOrigin()));
         }
@@ -71,20 +72,24 @@ public record LeaseMessages(InstantSource clock, Predicate<Release> clusterSuppo
 
   /// The converted times of `first`, which are reused for the following items that have the same
   /// times.
-  private record Times(LeasedItem first, Timestamp deadline, Timestamp createdAt, String left) {
+  private record Times(LeasedItem first, Timestamp deadline, Timestamp createdAt) {
     boolean fit(LeasedItem item) {
       return item.deadline() == first.deadline() && item.createdAt() == first.createdAt();
     }
   }
 
-  private Times times(LeasedItem item, RequestContext context) {
-    String left = context.optionalFields() ? left(item.deadline()) : "";
-    return new Times(item, Timestamps.of(item.deadline()), Timestamps.of(item.createdAt()), left);
+  private static Times times(LeasedItem item) {
+    return new Times(item, Timestamps.of(item.deadline()), Timestamps.of(item.createdAt()));
   }
 
-  /// Returns the time until `deadline` by the server's clock, as a duration string.
+  /// Returns the time until `deadline` by this node's calendar, as a duration string.
   String left(long deadline) {
-    long micros = Math.max(0, deadline - Micros.of(clock.instant()));
+    return leftUntil(deadline - clock.jumpedMicros());
+  }
+
+  /// Like [#left], for a time of the monotonic clock.
+  String leftUntil(long endsAt) {
+    long micros = Math.max(0, endsAt - Micros.of(clock.instant()));
     return GoDuration.format(Micros.duration(micros));
   }
 }

@@ -8,14 +8,12 @@ import io.querator.api.RequestContext;
 import io.querator.api.field.Deadlines;
 import io.querator.api.field.RefusedIds;
 import io.querator.api.field.RequestTimeout;
-import io.querator.api.field.Timestamps;
 import io.querator.api.route.Address;
 import io.querator.api.route.Routes;
 import io.querator.client.Call;
 import io.querator.client.Limits;
 import io.querator.client.Permission;
 import io.querator.client.RefusalCode;
-import io.querator.client.message.QueueLeaseItem;
 import io.querator.client.message.QueueLeaseResponse;
 import io.querator.client.message.QueueNextRequest;
 import io.querator.queue.ItemId;
@@ -48,13 +46,20 @@ final class NextHandler implements CallHandler<QueueNextRequest, QueueLeaseRespo
   /// How long a request waits for items while it holds memory that other calls may need.
   private static final Duration LARGE_WAIT_MAX = Duration.ofSeconds(1);
 
+  private static final Address<QueueNextRequest> ADDRESS =
+      Address.of(
+          QueueNextRequest::getQueueName,
+          QueueNextRequest::getPartition,
+          Limits.WORKER_TIMEOUT_DEFAULT);
+
   private final QueueLookup queues;
   private final Deadlines deadlines;
   private final RefusedIds refusedIds;
   private final RetryItems retries;
   private final LeaseHandler leases;
   private final FollowUps followUps;
-  private final CallHandler<QueueNextRequest, QueueLeaseResponse> onOwner;
+  private final Routes routes;
+  private final ForwardedNext forwarded;
 
   NextHandler(
       QueueLookup queues,
@@ -70,14 +75,13 @@ final class NextHandler implements CallHandler<QueueNextRequest, QueueLeaseRespo
     this.refusedIds = refusedIds;
     this.retries = retries;
     this.leases = leases;
-    onOwner =
-        routes.toOwner(
-            Call.QUEUE_NEXT,
-            Address.of(
-                QueueNextRequest::getQueueName,
-                QueueNextRequest::getPartition,
-                Limits.WORKER_TIMEOUT_DEFAULT),
-            this::inOneTurn);
+    this.routes = routes;
+    forwarded =
+        new ForwardedNext(
+            queues.service().forwardedLeases(),
+            routes.forwarding(),
+            leases.messages(),
+            deadlines.clock());
   }
 
   @Override
@@ -99,11 +103,13 @@ final class NextHandler implements CallHandler<QueueNextRequest, QueueLeaseRespo
     if (context.listed() == 0) {
       return QueueLeaseResponse.newBuilder().setQueueName(queue.name()).build();
     }
-    QueueLeaseResponse got = onOwner.handle(request, context);
-    if (got.getItemsCount() > 0) {
-      context.disconnect().onUnanswered(() -> queue.giveBack(all(got.getItemsList())));
-    }
-    return got;
+    return routes
+        .toOwner(
+            Call.QUEUE_NEXT,
+            ADDRESS,
+            this::inOneTurn,
+            (owner, call) -> forwarded.send(queue, owner, call))
+        .handle(request, context);
   }
 
   private ServedQueue check(QueueNextRequest request, RequestContext context) {
@@ -170,6 +176,7 @@ final class NextHandler implements CallHandler<QueueNextRequest, QueueLeaseRespo
   /// Completes and retries the request's items, and leases the partition's next items in the same
   /// turn. Does not wait for new items.
   private QueueLeaseResponse inOneTurn(QueueNextRequest request, RequestContext context) {
+    ForwardedNext.Received received = forwarded.receive(context);
     ServedQueue queue = queues.find(request.getQueueName(), context.access());
     PartitionSlot slot = QueueLookup.partition(queue, request.getPartition());
     long deadline = deadlines.of(context, Limits.WORKER_TIMEOUT_DEFAULT);
@@ -191,25 +198,23 @@ final class NextHandler implements CallHandler<QueueNextRequest, QueueLeaseRespo
         deadline)) {
       case NextResult.Refused(var lease) -> throw LeaseHandler.refusal(lease);
       case NextResult.Executed(var outcome, var lease) -> {
+        if (lease instanceof LeaseAnswer.Leased leased) {
+          LeaseHandler.giveBackIfUnanswered(queue, GiveBack.of(leased), context);
+        }
         List<ItemId> lost = Refusals.value(slot.index(), outcome);
-        QueueLeaseResponse answer =
-            lease instanceof LeaseAnswer.Leased leased
-                ? leases.messages().of(queue, waiter, leased, context)
-                : QueueLeaseResponse.newBuilder()
-                    .setQueueName(queue.name())
-                    .setPartition(slot.index())
-                    .build();
-        yield answer.toBuilder()
-            .addAllCancelled(RefusedIds.cancelled(ids, lost))
+        List<String> cancelled = RefusedIds.cancelled(ids, lost); // This may block.
+        QueueLeaseResponse.Builder answer =
+            QueueLeaseResponse.newBuilder().setQueueName(queue.name()).setPartition(slot.index());
+        if (received.grant(queue, queue.unlessRunOut(waiter, lease))
+            instanceof LeaseAnswer.Leased leased) {
+          answer = leases.messages().of(queue, waiter, leased, context).toBuilder();
+          received.describe(leased, answer);
+        }
+        yield answer
+            .addAllCancelled(cancelled)
             .addAllLost(lost.stream().map(ItemId::toString).distinct().toList())
             .build();
       }
     };
-  }
-
-  private static GiveBack all(List<QueueLeaseItem> items) {
-    return new GiveBack(
-        items.stream().map(item -> ItemId.parse(item.getId())).toList(),
-        Timestamps.micros("lease_deadline", items.getFirst().getLeaseDeadline()));
   }
 }

@@ -33,7 +33,6 @@ import java.io.InputStream;
 import java.io.UncheckedIOException;
 import java.time.Duration;
 import java.util.EnumSet;
-import java.util.Objects;
 import java.util.Set;
 import java.util.function.Consumer;
 
@@ -136,7 +135,7 @@ public final class HttpForwarding implements Forwarding {
                   context.bodyOf(forward.request()),
                   slot == null ? "" : slot.key().toString(),
                   new ClientHeaders(
-                      Objects.requireNonNullElse(context.idempotencyKey(), ""),
+                      forward.idempotencyKey(),
                       forward.trace(),
                       fields(context),
                       CallSpan.forwardTo(owner),

@@ -5,6 +5,7 @@ import com.google.protobuf.UnsafeByteOperations;
 import io.querator.cluster.WireNumbers;
 import io.querator.node.peer.message.Wire;
 import io.querator.queue.ItemId;
+import io.querator.queue.LeaseCommand.GiveBack;
 import io.querator.queue.LeasedItem;
 import io.querator.queue.Outcome;
 import io.querator.queue.Outcome.Done;
@@ -14,6 +15,7 @@ import io.querator.queue.Outcome.Refused;
 import io.querator.queue.Outcome.Unknown;
 import io.querator.queue.transfer.TransferItem;
 import io.querator.queue.waiting.LeaseAnswer;
+import io.querator.service.lease.ForwardedLeases;
 import io.querator.service.routing.Peers.Answer;
 import io.querator.service.routing.Peers.Hinted;
 import io.querator.service.routing.Peers.Target;
@@ -23,6 +25,7 @@ import io.querator.storage.state.KeyEntry;
 import io.querator.storage.state.KeyHash;
 import java.util.Optional;
 import java.util.function.Function;
+import java.util.function.LongUnaryOperator;
 
 /// Converts items, leases and command outcomes to and from the messages of `peer.proto`.
 ///
@@ -181,31 +184,56 @@ final class QueueCodec {
     return message.getDone() ? Optional.of(entry(message.getKey())) : Optional.empty();
   }
 
-  static Wire.LeaseAnswer message(LeaseAnswer answer) {
+  /// @param arrivedAt when the request arrived, in microseconds by the monotonic clock
+  static Wire.LeaseAnswer message(LeaseAnswer answer, long arrivedAt) {
     Wire.LeaseAnswer.Builder message = Wire.LeaseAnswer.newBuilder();
     return switch (answer) {
-      case LeaseAnswer.Leased(var partition, var items) -> {
-        Wire.Leased.Builder leased = Wire.Leased.newBuilder().setPartition(partition);
-        items.forEach(item -> leased.addItems(message(item)));
+      case LeaseAnswer.Leased lease -> {
+        Wire.Leased.Builder leased =
+            Wire.Leased.newBuilder()
+                .setPartition(lease.partition())
+                .setLease(lease.lease())
+                .setLasts(ForwardedLeases.lasts(lease, arrivedAt));
+        lease.items().forEach(item -> leased.addItems(message(item)));
         yield message.setLeased(leased).build();
       }
+      case LeaseAnswer.RanOut() -> message.setEnded(Wire.Reason.TIMEOUT).build();
       case LeaseAnswer.Ended(var reason) -> message.setEndedValue(REASONS.of(reason)).build();
       case LeaseAnswer.Unknown() -> message.setEnded(Wire.Reason.NOT_KNOWN).build();
     };
   }
 
-  static LeaseAnswer lease(Wire.LeaseAnswer message) {
+  /// @param endsAt see [ForwardedLeases.Request#endsAt]
+  static LeaseAnswer lease(Wire.LeaseAnswer message, LongUnaryOperator endsAt) {
     return switch (message.getAnswerCase()) {
       case LEASED ->
           new LeaseAnswer.Leased(
               message.getLeased().getPartition(),
-              message.getLeased().getItemsList().stream().map(QueueCodec::item).toList());
+              message.getLeased().getItemsList().stream().map(QueueCodec::item).toList(),
+              message.getLeased().getLease(),
+              endsAt.applyAsLong(message.getLeased().getLasts()));
       case ENDED ->
           message.getEnded() == Wire.Reason.NOT_KNOWN
               ? new LeaseAnswer.Unknown()
               : new LeaseAnswer.Ended(reason(message.getEndedValue()));
       case ANSWER_NOT_SET -> throw new IllegalArgumentException("an unknown answer to a lease");
     };
+  }
+
+  static Wire.GiveBack message(Target target, GiveBack lease) {
+    return Wire.GiveBack.newBuilder()
+        .setPartition(message(target))
+        .addAllIds(lease.ids().stream().map(ItemId::toString).toList())
+        .setDeadline(lease.deadline())
+        .setLease(lease.lease())
+        .build();
+  }
+
+  static GiveBack giveBack(Wire.GiveBack message) {
+    return new GiveBack(
+        message.getIdsList().stream().map(QueueCodec::id).toList(),
+        message.getLease(),
+        message.getDeadline());
   }
 
   private static Wire.LeasedItem message(LeasedItem item) {

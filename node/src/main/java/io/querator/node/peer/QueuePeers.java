@@ -33,6 +33,7 @@ import io.querator.service.catalog.QueueSeals;
 import io.querator.service.job.Job;
 import io.querator.service.job.JobQuery;
 import io.querator.service.join.PartSearch;
+import io.querator.service.lease.ForwardedLeases;
 import io.querator.service.lease.InterestSchedule;
 import io.querator.service.lease.WaitingCall;
 import io.querator.service.routing.PartitionRouter;
@@ -57,7 +58,6 @@ import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
@@ -69,6 +69,7 @@ import org.slf4j.LoggerFactory;
 public final class QueuePeers implements Peers, AutoCloseable {
   private static final Duration HINT_TIMEOUT = Duration.ofSeconds(5);
   private static final Duration WAIT_TIMEOUT = Duration.ofSeconds(1);
+  private static final Duration WITHDRAW_TIMEOUT = Duration.ofSeconds(2);
   private static final Duration STATS_TIMEOUT = Duration.ofSeconds(1);
   private static final Duration FINDINGS_TIMEOUT = Duration.ofSeconds(3);
   private static final Duration HOLDERS_TIMEOUT = Duration.ofSeconds(2);
@@ -82,12 +83,8 @@ public final class QueuePeers implements Peers, AutoCloseable {
   private final Supplier<OwnershipView> view;
   private final Interests interests;
   private final WaitingCallMessages waitingCalls;
-  private final RepeatedMessages repeated;
   private final Announcements announcements;
   private final Map<NodeId, List<Wire.StorageTrouble>> troubles = new ConcurrentHashMap<>();
-
-  /// Numbers the lease requests. It starts at the current time, so a restart reuses no number.
-  private final AtomicLong leases;
 
   /// Describes the ready items in a partition of another node.
   ///
@@ -126,9 +123,7 @@ public final class QueuePeers implements Peers, AutoCloseable {
     this.clock = requireNonNull(clock, "clock");
     this.view = requireNonNull(view, "view");
     waitingCalls = new WaitingCallMessages(this.link, clock);
-    repeated = new RepeatedMessages(this.link);
     announcements = new Announcements(this.link, this::others, this::waitFor, clock);
-    leases = new AtomicLong(Micros.of(clock.instant()));
     interests = new Interests((owner, waiting) -> tell(owner, waiting, learner), queues);
   }
 
@@ -197,14 +192,15 @@ public final class QueuePeers implements Peers, AutoCloseable {
   // Leases
 
   @Override
-  public LeaseAnswer lease(Target target, Waiter waiter, long deadline) {
-    long number = leases.incrementAndGet();
+  public LeaseAnswer lease(
+      Target target, Waiter waiter, long deadline, ForwardedLeases.Request request) {
     Wire.Lease.Builder message =
         Wire.Lease.newBuilder()
             .setPartition(QueueCodec.message(target))
             .setClient(waiter.clientId())
             .setBatchSize(waiter.batchSize())
-            .setNumber(number);
+            .setNumber(request.ticket().number())
+            .addAllAnswered(request.ticket().answered());
     if (waiter.leaseTimeout() != null) {
       message.setLeaseTimeout(Micros.of(waiter.leaseTimeout()));
     }
@@ -220,17 +216,13 @@ public final class QueuePeers implements Peers, AutoCloseable {
                   QueueSubject.LEASE,
                   message.build(),
                   timeout,
-                  new ResponseMemory(() -> memory, timeout)));
+                  new ResponseMemory(() -> memory, timeout)),
+              request::endsAt);
       return answer;
     } catch (PeerException e) {
-      if (e.kind() != PeerException.Kind.UNKNOWN) {
-        return new LeaseAnswer.Ended(Reason.MOVED);
-      }
-      repeated.send(
-          target.owner(),
-          QueueSubject.WITHDRAW,
-          Wire.Withdrawal.newBuilder().setNumber(number).build());
-      return new LeaseAnswer.Unknown();
+      return e.kind() == PeerException.Kind.UNKNOWN
+          ? new LeaseAnswer.Unknown()
+          : new LeaseAnswer.Ended(Reason.MOVED);
     } finally {
       if (answer instanceof LeaseAnswer.Leased) {
         waiter.keep(memory);
@@ -241,13 +233,26 @@ public final class QueuePeers implements Peers, AutoCloseable {
   }
 
   @Override
-  public void giveBack(Target target, GiveBack lease) {
-    Wire.GiveBack.Builder message =
-        Wire.GiveBack.newBuilder()
-            .setPartition(QueueCodec.message(target))
-            .setDeadline(lease.deadline());
-    lease.ids().forEach(id -> message.addIds(id.toString()));
-    repeated.send(target.owner(), QueueSubject.GIVE_BACK, message.build());
+  public boolean withdraw(NodeId node, long number) {
+    Wire.Withdrawal message = Wire.Withdrawal.newBuilder().setNumber(number).build();
+    try {
+      link.ask(node, QueueSubject.WITHDRAW, message, WITHDRAW_TIMEOUT);
+      return true;
+    } catch (PeerException e) {
+      log.atDebug().addKeyValue("node", node).setCause(e).log("failed to withdraw a lease request");
+      return e.kind() == PeerException.Kind.NOT_UNDERSTOOD;
+    }
+  }
+
+  /// Previous release: its nodes grant leases without an id, and do not say what became of them.
+  private Outcome<Boolean> giveBackUnnamed(Target target, GiveBack lease, long deadline) {
+    Wire.GiveBack message = QueueCodec.message(target, lease);
+    try {
+      link.ask(target.owner(), QueueSubject.GIVE_BACK_UNNAMED, message, patience(deadline));
+      return new Outcome.Done<>(true);
+    } catch (PeerException e) {
+      return unanswered(e);
+    }
   }
 
   @Override
@@ -337,7 +342,10 @@ public final class QueuePeers implements Peers, AutoCloseable {
     @SuppressWarnings(
         "unchecked") // RemoteCommands pairs each command with the reader of its result.
     Outcome<R> outcome =
-        (Outcome<R>) send(target.owner(), RemoteCommands.encode(target, command), deadline);
+        (Outcome<R>)
+            (command instanceof GiveBack lease && lease.lease() == GiveBack.UNNAMED
+                ? giveBackUnnamed(target, lease, deadline)
+                : send(target.owner(), RemoteCommands.encode(target, command), deadline));
     return movedIfStopping(outcome);
   }
 
@@ -371,11 +379,15 @@ public final class QueuePeers implements Peers, AutoCloseable {
           link.ask(owner, command.subject(), command.message(), patience(deadline)),
           command.result());
     } catch (PeerException e) {
-      return switch (e.kind()) {
-        case REFUSED, NOT_EXECUTED, NOT_UNDERSTOOD -> new NotExecuted<>(Reason.MOVED);
-        case UNKNOWN -> new Outcome.Unknown<>(false);
-      };
+      return unanswered(e);
     }
+  }
+
+  private static <R> Outcome<R> unanswered(PeerException failure) {
+    return switch (failure.kind()) {
+      case REFUSED, NOT_EXECUTED, NOT_UNDERSTOOD -> new NotExecuted<>(Reason.MOVED);
+      case UNKNOWN -> new Outcome.Unknown<>(false);
+    };
   }
 
   @Override

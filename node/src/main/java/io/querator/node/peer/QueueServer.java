@@ -9,7 +9,6 @@ import io.querator.cluster.link.PeerException;
 import io.querator.cluster.link.PeerException.Kind;
 import io.querator.node.peer.message.Wire;
 import io.querator.queue.AddCommand;
-import io.querator.queue.LeaseCommand.GiveBack;
 import io.querator.queue.Outcome;
 import io.querator.queue.Outcome.NotExecuted;
 import io.querator.queue.Outcome.Reason;
@@ -23,6 +22,7 @@ import io.querator.service.NodeService;
 import io.querator.service.ServedQueue;
 import io.querator.service.catalog.QueueSeals;
 import io.querator.service.join.PartSearch;
+import io.querator.service.lease.LeaseTicket;
 import io.querator.service.routing.PartitionSlot;
 import io.querator.service.routing.Peers.Answer;
 import io.querator.service.routing.Peers.Hinted;
@@ -56,7 +56,6 @@ public final class QueueServer {
 
   private final NodeService service;
   private final QueuePeers peers;
-  private final RemoteLeaseLog told = new RemoteLeaseLog();
   private final Map<String, Answering> answerings = new HashMap<>();
 
   /// The node that sent a request, with the request's deadline and memory.
@@ -76,7 +75,7 @@ public final class QueueServer {
     this.peers = peers;
     on(QueueSubject.ANNOUNCE, (_, message) -> announced(message));
     on(QueueSubject.LEASE, this::lease);
-    on(QueueSubject.GIVE_BACK, (_, message) -> giveBack(message));
+    on(QueueSubject.GIVE_BACK_UNNAMED, (_, message) -> giveBackUnnamed(message));
     on(QueueSubject.WITHDRAW, this::withdraw);
     on(QueueSubject.WAIT, this::register);
     on(QueueSubject.WAIT_NO_MORE, this::unregister);
@@ -158,6 +157,7 @@ public final class QueueServer {
   }
 
   private Wire.LeaseAnswer lease(Asker asker, Wire.Lease message) {
+    long arrivedAt = in(Duration.ZERO);
     ServedQueue queue = queue(message.getPartition());
     PartitionSlot slot = here(message.getPartition());
     Waiter waiter =
@@ -170,34 +170,24 @@ public final class QueueServer {
         queue == null || slot == null
             ? new LeaseAnswer.Ended(Reason.MOVED)
             : queue.leaseHere(waiter, slot, asker.deadline());
-    long number = message.getNumber();
-    if (queue != null && answer instanceof LeaseAnswer.Leased leased && number != 0) {
-      GiveBack lease = GiveBack.of(leased);
-      if (!told.tell(asker.node(), number, new RemoteLeaseLog.Told(queue.name(), lease))) {
-        queue.giveBack(lease);
-      }
+    if (queue != null && message.getNumber() != 0) {
+      LeaseTicket ticket = new LeaseTicket(message.getNumber(), message.getAnsweredList());
+      answer = service.forwardedLeases().grant(asker.node(), ticket, queue, answer);
     }
-    return QueueCodec.message(answer);
+    return QueueCodec.message(answer, arrivedAt);
   }
 
-  /// Releases the items of a lease whose response never reached the requesting node.
   private Wire.Done withdraw(Asker asker, Wire.Withdrawal message) {
-    RemoteLeaseLog.Told lost = told.withdraw(asker.node(), message.getNumber());
-    ServedQueue queue = lost == null ? null : service.queues().find(lost.queue());
-    if (lost != null && queue != null) {
-      queue.giveBack(lost.lease());
-    }
+    service.forwardedLeases().withdrawn(asker.node(), message.getNumber());
     return DONE;
   }
 
-  private Wire.Done giveBack(Wire.GiveBack message) {
+  /// Previous release: only the owner that has granted such a lease can recognize it.
+  private Wire.Done giveBackUnnamed(Wire.GiveBack message) {
     PartitionSlot slot = here(message.getPartition());
     if (slot != null) {
-      GiveBack lease =
-          new GiveBack(
-              message.getIdsList().stream().map(QueueCodec::id).toList(), message.getDeadline());
       // Use the full timeout, so that the items are released even if the sender stops waiting.
-      slot.call(lease, in(COMMAND_TIMEOUT));
+      slot.call(QueueCodec.giveBack(message), in(COMMAND_TIMEOUT));
     }
     return DONE;
   }

@@ -26,7 +26,11 @@ record QueueSubject<Q extends Message, A extends Message>(String name, Q request
       new QueueSubject<>(
           "queue/lease", Wire.Lease.getDefaultInstance(), Wire.LeaseAnswer.getDefaultInstance());
 
-  static final QueueSubject<Wire.GiveBack, Wire.Done> GIVE_BACK =
+  static final QueueSubject<Wire.GiveBack, Wire.CommandOutcome> GIVE_BACK =
+      command("queue/give-back-lease", Wire.GiveBack.getDefaultInstance());
+
+  /// Previous release: its nodes do not know the ids of each other's leases.
+  static final QueueSubject<Wire.GiveBack, Wire.Done> GIVE_BACK_UNNAMED =
       heard("queue/give-back", Wire.GiveBack.getDefaultInstance());
 
   static final QueueSubject<Wire.Withdrawal, Wire.Done> WITHDRAW =
@@ -138,6 +142,7 @@ record QueueSubject<Q extends Message, A extends Message>(String name, Q request
   static final List<QueueSubject<?, Wire.CommandOutcome>> COMMANDS =
       List.of(
           BRING,
+          GIVE_BACK,
           FIND_AFFINITY_KEYS,
           CHANGE_PART,
           ACCEPT,
@@ -155,7 +160,7 @@ record QueueSubject<Q extends Message, A extends Message>(String name, Q request
               Stream.of(
                   ANNOUNCE,
                   LEASE,
-                  GIVE_BACK,
+                  GIVE_BACK_UNNAMED,
                   WITHDRAW,
                   WAIT,
                   WAIT_NO_MORE,

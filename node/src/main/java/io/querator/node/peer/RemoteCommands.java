@@ -7,6 +7,7 @@ import io.querator.queue.AddCommand;
 import io.querator.queue.Command;
 import io.querator.queue.ControlCommand;
 import io.querator.queue.JobCommand;
+import io.querator.queue.LeaseCommand.GiveBack;
 import io.querator.queue.Outcome;
 import io.querator.queue.TransferCommand;
 import io.querator.service.routing.Peers.Target;
@@ -106,6 +107,12 @@ final class RemoteCommands {
               QueueSubject.CANCEL_PARTS,
               CancelCodec.message(partition, parts),
               AffinityCodec.ifTaken(answer -> List.copyOf(answer.getPartQueuesList())));
+      case GiveBack lease ->
+          new Outgoing<>(
+              Release.V0_9,
+              QueueSubject.GIVE_BACK,
+              QueueCodec.message(target, lease),
+              Wire.CommandOutcome::getDone);
       case TransferCommand.LegacyTakeDead(var items) ->
           new Outgoing<>(
               Release.V0_1,
@@ -171,6 +178,8 @@ final class RemoteCommands {
               parts.getPartition(),
               CancelCodec.command(parts),
               orDeclined(queues -> CancelCodec.done(queues).build()));
+      case Wire.GiveBack lease ->
+          new Incoming<>(lease.getPartition(), QueueCodec.giveBack(lease), AffinityCodec::taken);
       case Wire.TakeDead take ->
           new Incoming<>(take.getPartition(), takeDead(take.getItemsList()), AffinityCodec::taken);
       case Wire.ForgetDead forget ->

@@ -35,7 +35,7 @@ class LostLeaseTest {
   }
 
   private LeaseAnswer lease() {
-    return nodes.peers.lease(nodes.target, new Waiter("client", 2), nodes.owner.soon());
+    return nodes.lease(nodes.target, new Waiter("client", 2), nodes.owner.soon());
   }
 
   private void awaitNothingLeased() {
@@ -76,14 +76,13 @@ class LostLeaseTest {
     try (Reservation all = nodes.pool.open(Account.NONE)) {
       assertThat(all.grow(nodes.pool.maxBytes(), Duration.ZERO)).isTrue();
       long deadline = Micros.of(nodes.owner.node.clock().instant().plusSeconds(1));
-      assertThat(nodes.peers.lease(nodes.target, waiter, deadline))
+      assertThat(nodes.lease(nodes.target, waiter, deadline))
           .isNotInstanceOf(LeaseAnswer.Leased.class);
     }
     awaitNothingLeased();
     await()
         .until(() ->
-            nodes.peers.lease(nodes.target, waiter, nodes.owner.soon())
-                instanceof LeaseAnswer.Leased);
+            nodes.lease(nodes.target, waiter, nodes.owner.soon()) instanceof LeaseAnswer.Leased);
 
     assertThat(kept.getFirst().bytes()).isEqualTo(nodes.pool.usedBytes()).isGreaterThan(200_000);
   }

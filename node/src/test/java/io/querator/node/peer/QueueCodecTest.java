@@ -59,7 +59,7 @@ class QueueCodecTest {
   }
 
   private static int number(Reason reason) {
-    return QueueCodec.message(new LeaseAnswer.Ended(reason)).getEndedValue();
+    return QueueCodec.message(new LeaseAnswer.Ended(reason), 0).getEndedValue();
   }
 
   private static <E extends Enum<E>> Map<String, Integer> numbers(
@@ -71,8 +71,9 @@ class QueueCodecTest {
   void takesAReasonThatOnlyNewerNodesKnowForAStorageThatIsAway() {
     Wire.LeaseAnswer newer = Wire.LeaseAnswer.newBuilder().setEndedValue(99).build();
 
-    assertThat(QueueCodec.lease(newer)).isEqualTo(new LeaseAnswer.Ended(Reason.FAILING));
-    assertThat(QueueCodec.lease(earlier(newer, EarlierForm.write(newer))))
+    assertThat(QueueCodec.lease(newer, lasts -> lasts))
+        .isEqualTo(new LeaseAnswer.Ended(Reason.FAILING));
+    assertThat(QueueCodec.lease(earlier(newer, EarlierForm.write(newer)), lasts -> lasts))
         .isEqualTo(new LeaseAnswer.Ended(Reason.FAILING));
   }
 
@@ -110,7 +111,8 @@ class QueueCodecTest {
   void understandsItemsOfNodesOfEarlierVersionsAndIsUnderstoodByThem() {
     LeaseAnswer.Leased leased =
         (LeaseAnswer.Leased)
-            QueueCodec.lease(earlier(Wire.LeaseAnswer.getDefaultInstance(), bytes(LEASED)));
+            QueueCodec.lease(
+                earlier(Wire.LeaseAnswer.getDefaultInstance(), bytes(LEASED)), lasts -> lasts);
     TransferItem dead = QueueCodec.dead(earlier(Wire.DeadItem.getDefaultInstance(), bytes(DEAD)));
 
     assertThat(leased.partition()).isEqualTo(5);
@@ -121,7 +123,7 @@ class QueueCodecTest {
     assertThat(item.content().payload()).asString(StandardCharsets.UTF_8).isEqualTo("hé");
     assertThat(dead.sourceId()).isEqualTo("x");
     assertThat(dead.content().reference()).isEqualTo("user-1");
-    assertThat(EarlierForm.write(QueueCodec.message(leased))).isEqualTo(bytes(LEASED));
+    assertThat(EarlierForm.write(QueueCodec.message(leased, 0))).isEqualTo(bytes(LEASED));
     assertThat(EarlierForm.write(QueueCodec.message(dead))).isEqualTo(bytes(DEAD));
   }
 
@@ -148,11 +150,12 @@ class QueueCodecTest {
   @ParameterizedTest
   @MethodSource("answersWithoutItems")
   void readsALeaseAnswerAsItWasWritten(LeaseAnswer answer) {
-    Wire.LeaseAnswer message = QueueCodec.message(answer);
+    Wire.LeaseAnswer message = QueueCodec.message(answer, 0);
 
-    assertThat(QueueCodec.lease(QueueSubject.LEASE.answer(message.toByteArray())))
+    assertThat(QueueCodec.lease(QueueSubject.LEASE.answer(message.toByteArray()), lasts -> lasts))
         .isEqualTo(answer);
-    assertThat(QueueCodec.lease(earlier(message, EarlierForm.write(message)))).isEqualTo(answer);
+    assertThat(QueueCodec.lease(earlier(message, EarlierForm.write(message)), lasts -> lasts))
+        .isEqualTo(answer);
   }
 
   static Stream<LeaseAnswer> answersWithoutItems() {

@@ -61,7 +61,9 @@ class QueueMessagesTest {
       assertThat(leased.items())
           .extracting(item -> new String(item.content().payload(), UTF_8))
           .containsExactly("a", "b");
-      nodes.peers.giveBack(nodes.target, GiveBack.of(leased));
+      GiveBack named = GiveBack.of(leased);
+      GiveBack unnamed = new GiveBack(named.ids(), GiveBack.UNNAMED, named.deadline());
+      nodes.peers.execute(nodes.target, unnamed, nodes.owner.soon());
       await().until(() -> nodes.slot.hasReady());
 
       assertThat(EarlierForm.isOf(requireNonNull(nodes.requests.get("queue/lease"))))
@@ -71,8 +73,37 @@ class QueueMessagesTest {
     }
   }
 
+  @Test
+  void reportWhatBecameOfALeaseThatIsGivenBack() {
+    try (TwoNodes nodes = new TwoNodes(Release.V0_9.featureLevel())) {
+      nodes.queue.produce(TestService.items(null, "a"), nodes.owner.soon());
+      GiveBack lease = GiveBack.of((LeaseAnswer.Leased) lease(nodes, nodes.target));
+      Target gone = new Target(TwoNodes.OWNER, nodes.queue.name(), new PartitionKey(1));
+      long soon = nodes.owner.soon();
+
+      assertThat(nodes.peers.execute(gone, lease, soon))
+          .isEqualTo(new Outcome.NotExecuted<>(Reason.MOVED));
+      assertThat(nodes.peers.execute(nodes.target, lease, soon))
+          .isEqualTo(new Outcome.Done<>(true));
+      assertThat(nodes.peers.execute(nodes.target, lease, soon))
+          .isEqualTo(new Outcome.Done<>(false));
+    }
+  }
+
+  /// That owner would not recognize the lease, and still report success.
+  @Test
+  void giveNoNamedLeaseBackToThePreviousRelease() {
+    try (TwoNodes nodes = new TwoNodes(Release.V0_8.featureLevel())) {
+      nodes.queue.produce(TestService.items(null, "a"), nodes.owner.soon());
+      GiveBack lease = GiveBack.of((LeaseAnswer.Leased) lease(nodes, nodes.target));
+
+      assertThat(nodes.peers.execute(nodes.target, lease, nodes.owner.soon()))
+          .isEqualTo(new Outcome.NotExecuted<>(Reason.MOVED));
+    }
+  }
+
   private static LeaseAnswer lease(TwoNodes nodes, Target target) {
-    return nodes.peers.lease(target, new Waiter("client", 2), nodes.owner.soon());
+    return nodes.lease(target, new Waiter("client", 2), nodes.owner.soon());
   }
 
   @ParameterizedTest

@@ -9,8 +9,13 @@ import io.querator.cluster.OwnershipView;
 import io.querator.cluster.link.PeerException;
 import io.querator.cluster.link.PeerException.Kind;
 import io.querator.queue.budget.MemoryPool;
+import io.querator.queue.waiting.LeaseAnswer;
+import io.querator.queue.waiting.Waiter;
+import io.querator.service.Queues;
 import io.querator.service.ServedQueue;
 import io.querator.service.TestService;
+import io.querator.service.lease.ForwardedLeases;
+import io.querator.service.lease.GiveBacks;
 import io.querator.service.routing.PartitionSlot;
 import io.querator.service.routing.Peers.Target;
 import io.querator.storage.memory.MemoryAccessLog;
@@ -51,6 +56,8 @@ final class TwoNodes implements AutoCloseable {
   final AccessData access = new AccessData(new MemoryAccessLog(), List::of, InstantSource.system());
 
   private final QueueServer server;
+  private final GiveBacks giveBacks;
+  private final ForwardedLeases forwarded;
 
   /// @param featureLevel of the owner, as the asking node knows it
   TwoNodes(int featureLevel) {
@@ -58,8 +65,21 @@ final class TwoNodes implements AutoCloseable {
     peers =
         new QueuePeers(
             ASKING, this::call, pool, owner.node.clock(), () -> view, _ -> null, _ -> {});
+    giveBacks = new GiveBacks(peers, owner.node.clock());
+    forwarded = new ForwardedLeases(new Queues(), peers, giveBacks, owner.node.clock());
     Quotas quotas = new Quotas(access, owner.node.queues(), owner.node.clock(), Map::of);
     server = new QueueServer(owner.node, peers, access, quotas);
+  }
+
+  /// Leases as the asking node does, which withdraws its request if the outcome is unknown.
+  LeaseAnswer lease(Target from, Waiter waiter, long deadline) {
+    try (var request = forwarded.begin(OWNER, from.queue(), queue.settings().leaseTimeout())) {
+      LeaseAnswer answer = peers.lease(from, waiter, deadline, request);
+      if (!(answer instanceof LeaseAnswer.Unknown)) {
+        request.answered();
+      }
+      return answer;
+    }
   }
 
   static OwnershipView view(int featureLevel) {
@@ -88,6 +108,7 @@ final class TwoNodes implements AutoCloseable {
 
   @Override
   public void close() {
+    giveBacks.close();
     peers.close();
     access.close();
     owner.close();

@@ -1,5 +1,6 @@
 package io.querator.queue.loop;
 
+import io.querator.queue.LeaseCommand.GiveBack;
 import io.querator.queue.PartitionContext;
 import io.querator.queue.QueueSettings;
 import io.querator.queue.damage.Damage;
@@ -21,6 +22,7 @@ import io.querator.storage.StorageException;
 import io.querator.storage.state.LowWater;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
 import org.jspecify.annotations.Nullable;
@@ -107,6 +109,11 @@ final class CurrentMemory {
   /// Whether there are leases to cancel because their responses never reached a worker.
   boolean hasUndelivered() {
     return !undelivered.isEmpty();
+  }
+
+  /// See [UndeliveredLeases#remaining].
+  List<GiveBack> undelivered() {
+    return undelivered.remaining(key);
   }
 
   /// Whether the epoch must be raised because its positions are nearly used up.

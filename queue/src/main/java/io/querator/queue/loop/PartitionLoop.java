@@ -4,6 +4,7 @@ import io.querator.queue.CommitListener;
 import io.querator.queue.CommitTimes;
 import io.querator.queue.CommitWatch;
 import io.querator.queue.ControlCommand;
+import io.querator.queue.LeaseCommand.GiveBack;
 import io.querator.queue.Outcome.Reason;
 import io.querator.queue.PartitionContext;
 import io.querator.queue.PartitionStats;
@@ -431,6 +432,11 @@ public final class PartitionLoop {
   public void close(Reason reason) {
     budget.end();
     state.close(reason);
+  }
+
+  /// See `Partition.undelivered`.
+  public List<GiveBack> undelivered() {
+    return current.undelivered();
   }
 
   /// Returns the time to which [#nextStep] refers; see [LoopClock].

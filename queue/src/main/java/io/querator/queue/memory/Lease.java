@@ -49,6 +49,10 @@ public final class Lease {
   /// The number of items that are still under this lease.
   public int held;
 
+  /// The id that the lease request was given. It differs from [#id] if this owner has stored the
+  /// lease again without changing its deadline.
+  public long grantedAs;
+
   /// Whether it is known that none of the items has an `extra`, which then need not be read.
   public boolean withoutExtras;
 
@@ -57,6 +61,7 @@ public final class Lease {
   public Lease(
       long id, String client, long since, long deadline, boolean exact, List<ItemHead> given) {
     this.id = id;
+    grantedAs = id;
     this.exact = exact;
     this.client = client;
     this.since = since;

@@ -47,6 +47,11 @@ public final class LoopClock {
     return Micros.of(node.instant()) + jumped;
   }
 
+  /// Converts a time of this clock to the node's monotonic time.
+  public long monotonic(long time) {
+    return time - jumped;
+  }
+
   /// Returns the database's clock minus this clock, as of the last [#synchronize].
   public long databaseOffset() {
     return databaseOffset;

@@ -247,14 +247,25 @@ public final class LeaseAssigner {
     turn.beginLease(lease);
     memory.undelivered.begun(lease);
     turn.totals().leased += heads.size();
+    var leased =
+        new LeaseAnswer.Leased(partition, answer, lease.id, memory.clock.monotonic(deadline));
     turn.onRelease(() -> {
-      assignment.handOver();
-      if (room.answer(assignment.waiter, new LeaseAnswer.Leased(partition, answer))) {
+      if (deliver(assignment, leased)) {
         memory.undelivered.settled(lease);
       } else {
         assignment.release();
         memory.undelivered.abandoned(lease);
       }
     });
+  }
+
+  /// @return false if the request does not get the committed lease
+  private boolean deliver(Assignment assignment, LeaseAnswer.Leased leased) {
+    if (assignment.waiter.hasRunOut(leased, memory.clock.monotonic(memory.clock.now()))) {
+      room.answer(assignment.waiter, new LeaseAnswer.RanOut());
+      return false;
+    }
+    assignment.handOver();
+    return room.answer(assignment.waiter, leased);
   }
 }

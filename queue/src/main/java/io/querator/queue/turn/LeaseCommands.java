@@ -184,8 +184,12 @@ final class LeaseCommands {
   /// Adds a lease on `heads` with the client and start time of `lease`, and the given `deadline`.
   private void addLease(Lease lease, long deadline, boolean exact, List<ItemHead> heads) {
     if (!heads.isEmpty()) {
-      turn.beginLease(
-          new Lease(memory.nextLease(), lease.client, lease.since, deadline, exact, heads));
+      Lease added =
+          new Lease(memory.nextLease(), lease.client, lease.since, deadline, exact, heads);
+      if (deadline == lease.deadline) {
+        added.grantedAs = lease.grantedAs;
+      }
+      turn.beginLease(added);
     }
   }
 
@@ -317,14 +321,25 @@ final class LeaseCommands {
   // Undelivered leases
 
   boolean giveBack(LeaseCommand.GiveBack command) {
+    boolean found = false;
     for (ItemId id : command.ids()) {
       Lease lease = find(id) == null ? null : memory.leases.find(id.position());
-      if (lease != null && (command.deadline() == 0 || command.deadline() == lease.deadline)) {
+      if (lease != null && names(command, lease)) {
         memory.undelivered.begun(lease); // So that it is cancelled even if this turn fails.
         takeBack(lease);
+        found = true;
       }
     }
-    return true;
+    if (!found) {
+      turn.proveOwnership(); // A newer owner may have granted the lease.
+    }
+    return found;
+  }
+
+  private static boolean names(LeaseCommand.GiveBack command, Lease lease) {
+    return command.lease() == LeaseCommand.GiveBack.UNNAMED
+        ? command.deadline() == 0 || command.deadline() == lease.deadline
+        : command.lease() == lease.grantedAs || command.lease() == lease.id;
   }
 
   /// Cancels the leases whose responses never reached a worker.

@@ -9,7 +9,12 @@ import java.util.List;
 /// The result of a lease request.
 public sealed interface LeaseAnswer {
   /// One or more items from one partition, in delivery order.
-  record Leased(int partition, List<LeasedItem> items) implements LeaseAnswer {
+  ///
+  /// @param lease the id of the stored lease; see [io.querator.queue.LeaseCommand.GiveBack]
+  /// @param endsAt the lease lasts at least until then, in microseconds by this node's monotonic
+  ///   clock
+  record Leased(int partition, List<LeasedItem> items, long lease, long endsAt)
+      implements LeaseAnswer {
     public Leased {
       items = List.copyOf(items);
     }
@@ -21,6 +26,9 @@ public sealed interface LeaseAnswer {
       requireNonNull(reason, "reason");
     }
   }
+
+  /// Items were leased, but their lease ran out before it could be delivered. They are given back.
+  record RanOut() implements LeaseAnswer {}
 
   /// The request ended while a lease for it was being committed, so items may be leased without the
   /// client knowing. That lease is cancelled later, or expires.

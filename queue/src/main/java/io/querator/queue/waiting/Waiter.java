@@ -90,6 +90,14 @@ public final class Waiter {
     return leaseTimeout;
   }
 
+  /// Returns whether `leased` has run out, and must therefore not be delivered. A request for a
+  /// lease of zero seconds still gets its items.
+  ///
+  /// @param now microseconds by the node's monotonic clock
+  public boolean hasRunOut(LeaseAnswer.Leased leased, long now) {
+    return leased.endsAt() <= now && !Duration.ZERO.equals(leaseTimeout);
+  }
+
   /// Returns the future of the request's result. Callers must not complete it themselves.
   public CompletableFuture<LeaseAnswer> answer() {
     return answer;

@@ -152,7 +152,7 @@ final class CancelTest {
     List<ItemId> ids = lease(2);
     cancel(ids.subList(1, 2));
 
-    done(new LeaseCommand.GiveBack(ids, 0));
+    done(queue.giveBack(ids));
     queue.restart();
 
     assertThat(lease(2)).containsExactly(ids.getFirst());

@@ -10,7 +10,6 @@ import io.querator.queue.Command;
 import io.querator.queue.ControlCommand;
 import io.querator.queue.InspectCommand;
 import io.querator.queue.ItemId;
-import io.querator.queue.LeaseCommand;
 import io.querator.queue.LeaseCommand.Complete;
 import io.querator.queue.LeaseCommand.Release;
 import io.querator.queue.LeaseCommand.Retry;
@@ -121,7 +120,7 @@ final class GivenBackTest {
     LoopHarness partition = LoopHarness.simple();
     partition.produce("a");
 
-    partition.call(new LeaseCommand.GiveBack(ids(partition.lease(1)), 0));
+    partition.call(partition.giveBack(ids(partition.lease(1))));
 
     assertThat(releases(partition)).isZero();
   }

@@ -166,11 +166,12 @@ class TenantsTest {
     queue.produce(20, "mail//#");
     queue.loop.advance(Duration.ofMinutes(1));
 
-    queue.ask(new LeaseCommand.GiveBack(FlowHarness.ids(queue.loop.lease(1)), 0));
+    queue.ask(queue.loop.giveBack(FlowHarness.ids(queue.loop.lease(1))));
     List<LeasedItem> again = queue.loop.lease(1);
+    LeaseCommand.GiveBack againBack = queue.loop.giveBack(FlowHarness.ids(again));
     queue.loop.advance(Duration.ofMillis(100));
     List<String> later = queue.workOff(10);
-    queue.ask(new LeaseCommand.GiveBack(FlowHarness.ids(again), 0));
+    queue.ask(againBack);
 
     assertThat(texts(again)).containsExactly("mail//0");
     assertThat(later).containsExactly("mail//1");

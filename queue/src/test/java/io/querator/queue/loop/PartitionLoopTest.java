@@ -10,7 +10,6 @@ import io.querator.queue.CommitListener;
 import io.querator.queue.ControlCommand;
 import io.querator.queue.DropReason;
 import io.querator.queue.ItemId;
-import io.querator.queue.LeaseCommand;
 import io.querator.queue.LeaseCommand.Complete;
 import io.querator.queue.LeaseCommand.Retry;
 import io.querator.queue.LeaseCommand.RetryItem;
@@ -491,7 +490,7 @@ final class PartitionLoopTest {
     partition.call(new Complete(List.of(ids.getLast())));
     partition.settle();
 
-    partition.call(new LeaseCommand.GiveBack(ids, 0));
+    partition.call(partition.giveBack(ids));
     partition.settle();
 
     List<LeasedItem> again = partition.lease(5);

@@ -10,6 +10,8 @@ import io.querator.service.QueuePartition;
 import io.querator.service.Queues;
 import io.querator.service.ServedQueue;
 import io.querator.service.ServiceThread;
+import io.querator.service.lease.ForwardedLeases;
+import io.querator.service.lease.GiveBacks;
 import io.querator.service.lease.LeaseCalls;
 import io.querator.service.lease.ReadyHints;
 import io.querator.service.lease.WaitingClients;
@@ -40,6 +42,8 @@ public record QueueUpdater(
     Peers peers,
     WaitingClients clients,
     ReadyHints hints,
+    GiveBacks giveBacks,
+    ForwardedLeases forwarded,
     NodeClock clock,
     int waitersMax) {
   private static final Duration COMMAND_RETRY_DELAY = Duration.ofSeconds(1);
@@ -102,7 +106,7 @@ public record QueueUpdater(
         new ServedQueue(
             record,
             clock,
-            new LeaseCalls.OtherNodes(record.name(), peers, clients, hints),
+            new LeaseCalls.OtherNodes(record.name(), peers, clients, hints, giveBacks, forwarded),
             waitersMax,
             keyedAt);
     queues.put(queue);

@@ -13,7 +13,6 @@ import io.querator.service.lease.WaiterRegistrations.Registration;
 import io.querator.service.routing.PartitionLoad;
 import io.querator.service.routing.PartitionSelector;
 import io.querator.service.routing.PartitionSlot;
-import io.querator.service.routing.PartitionSlot.Place;
 import io.querator.service.routing.Peers;
 import io.querator.service.routing.Peers.Hinted;
 import io.querator.service.routing.Peers.Target;
@@ -21,6 +20,7 @@ import io.querator.storage.Micros;
 import io.querator.storage.Parallel;
 import io.querator.storage.PartitionKey;
 import io.querator.storage.alarm.LimitedWait;
+import java.time.Duration;
 import java.time.InstantSource;
 import java.util.List;
 import java.util.Objects;
@@ -57,9 +57,6 @@ public final class LeaseCalls {
   /// The timeout for leasing from another node.
   private static final long ELSEWHERE_MICROS = 2_000_000;
 
-  /// The timeout for cancelling a lease that did not reach its client.
-  private static final long GIVE_BACK_MICROS = 5_000_000;
-
   /// How long a request from another node waits here. It wakes the partition every [#LOOK_MICROS].
   private static final long HERE_MICROS = 500_000;
 
@@ -82,6 +79,7 @@ public final class LeaseCalls {
   private static final int HINT_MAX = 8;
 
   private final Supplier<List<PartitionSlot>> slots;
+  private final Supplier<Duration> leaseTimeout;
   private final PartitionSelector selector;
   private final InstantSource clock;
   private final OtherNodes otherNodes;
@@ -94,15 +92,24 @@ public final class LeaseCalls {
   /// @param queue the name of the queue
   /// @param clients the registry of waiting clients, for the queues whose registrar is this node
   /// @param hints notifies other nodes of ready items
-  public record OtherNodes(String queue, Peers peers, WaitingClients clients, ReadyHints hints) {}
+  public record OtherNodes(
+      String queue,
+      Peers peers,
+      WaitingClients clients,
+      ReadyHints hints,
+      GiveBacks giveBacks,
+      ForwardedLeases forwarded) {}
 
+  /// @param leaseTimeout returns the queue's current lease timeout
   public LeaseCalls(
       Supplier<List<PartitionSlot>> slots,
+      Supplier<Duration> leaseTimeout,
       PartitionSelector selector,
       InstantSource clock,
       int waitersMax,
       OtherNodes otherNodes) {
     this.slots = slots;
+    this.leaseTimeout = leaseTimeout;
     this.selector = selector;
     this.clock = clock;
     this.otherNodes = otherNodes;
@@ -168,10 +175,19 @@ public final class LeaseCalls {
       got = leaseElsewhere(waiter, first, wait.deadline());
     }
     if (got != null) {
-      return new LeaseResult.Answered(got);
+      return new LeaseResult.Answered(unlessRunOut(waiter, got));
     }
     onDisconnect.accept(() -> room.abandon(waiter));
     return await(waiter, begun, wait, here != null);
+  }
+
+  /// Gives back a lease that has run out on its way, for example while this node was frozen.
+  public LeaseAnswer unlessRunOut(Waiter waiter, LeaseAnswer answer) {
+    if (answer instanceof LeaseAnswer.Leased leased && waiter.hasRunOut(leased, in(0))) {
+      giveBack(GiveBack.of(leased));
+      return new LeaseAnswer.RanOut();
+    }
+    return answer;
   }
 
   /// @return the answer of the chosen partition, or null if the other partitions should be tried
@@ -253,7 +269,8 @@ public final class LeaseCalls {
         got = await(waiter.answer(), look);
         look = Math.min(2 * look, FOLLOW_MAX_MICROS);
       }
-      return registration.result(got != null ? got : awaitOrLeave(waiter, wait));
+      return registration.result(
+          unlessRunOut(waiter, got != null ? got : awaitOrLeave(waiter, wait)));
     }
   }
 
@@ -360,7 +377,7 @@ public final class LeaseCalls {
       return false;
     }
     Target target = new Target(owner, otherNodes.queue(), slot.key());
-    LeaseAnswer got = otherNodes.peers().lease(target, waiter, deadline);
+    LeaseAnswer got = ask(target, waiter, deadline);
     if (!(got instanceof LeaseAnswer.Leased leased)) {
       if (got instanceof LeaseAnswer.Unknown) {
         room.unknown(waiter);
@@ -375,19 +392,23 @@ public final class LeaseCalls {
     return true;
   }
 
-  /// Cancels a lease whose response did not reach the client, on whichever node owns its partition
-  /// now. If that fails, the lease expires later.
+  private LeaseAnswer ask(Target target, Waiter waiter, long deadline) {
+    Duration timeout = Objects.requireNonNullElseGet(waiter.leaseTimeout(), leaseTimeout);
+    try (var request = otherNodes.forwarded().begin(target.owner(), target.queue(), timeout)) {
+      LeaseAnswer got = otherNodes.peers().lease(target, waiter, deadline, request);
+      if (!(got instanceof LeaseAnswer.Unknown)) {
+        request.answered();
+      }
+      return got;
+    }
+  }
+
+  /// Cancels a lease that no worker has received, without blocking; see [GiveBacks].
   public void giveBack(GiveBack lease) {
     PartitionKey key = lease.ids().getFirst().partition();
-    long deadline = in(GIVE_BACK_MICROS);
     for (PartitionSlot slot : slots.get()) {
       if (slot.key().equals(key)) {
-        switch (slot.place(deadline)) {
-          case Place.Here(var partition) -> partition.call(lease, deadline);
-          case Place.There(var owner) ->
-              otherNodes.peers().giveBack(new Target(owner, otherNodes.queue(), key), lease);
-          case Place.Nowhere _ -> {}
-        }
+        otherNodes.giveBacks().giveBack(slot, lease);
       }
     }
   }

@@ -404,6 +404,7 @@ public final class PartitionOpener {
         .ended()
         .thenRun(() -> {
           loaded.complete(false);
+          partition.undelivered().forEach(one.queue()::giveBack);
           thread.run(() -> ended(storage, one, by, partition));
         });
     partition.start(

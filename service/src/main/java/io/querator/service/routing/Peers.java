@@ -3,7 +3,6 @@ package io.querator.service.routing;
 import io.querator.cluster.NodeId;
 import io.querator.queue.Command;
 import io.querator.queue.ItemId;
-import io.querator.queue.LeaseCommand.GiveBack;
 import io.querator.queue.Outcome;
 import io.querator.queue.budget.Reservation;
 import io.querator.queue.inspect.LeaseHolder;
@@ -13,6 +12,7 @@ import io.querator.service.catalog.QueueSeals;
 import io.querator.service.job.Job;
 import io.querator.service.job.JobQuery;
 import io.querator.service.join.PartSearch;
+import io.querator.service.lease.ForwardedLeases;
 import io.querator.service.lease.WaitingCall;
 import io.querator.service.stats.NodeReport;
 import io.querator.service.stats.QueueActivity;
@@ -66,7 +66,12 @@ public interface Peers {
   void notifyLeasing(String queue);
 
   /// Leases the items that are ready in a remote partition, without waiting for more.
-  LeaseAnswer lease(Target target, Waiter waiter, long deadline);
+  LeaseAnswer lease(Target target, Waiter waiter, long deadline, ForwardedLeases.Request request);
+
+  /// Withdraws a request whose answer has not arrived; see [ForwardedLeases].
+  ///
+  /// @return false if the withdrawal must be repeated
+  boolean withdraw(NodeId node, long number);
 
   /// Registers a lease request that waits on this node.
   ///
@@ -109,9 +114,6 @@ public interface Peers {
     /// The node no longer has waiting requests.
     NOBODY
   }
-
-  /// Cancels a lease that [#lease] has returned, because the client has disconnected.
-  void giveBack(Target target, GiveBack lease);
 
   /// Executes a command in a partition of another node.
   ///

@@ -1,13 +1,17 @@
 package io.querator.service.lease;
 
+import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import io.querator.cluster.NodeId;
+import io.querator.queue.ItemId;
 import io.querator.queue.LeaseCommand.GiveBack;
 import io.querator.queue.LeasedItem;
+import io.querator.queue.Outcome;
 import io.querator.queue.Outcome.Reason;
 import io.querator.queue.budget.Reservation;
+import io.querator.queue.time.NodeClock;
 import io.querator.queue.waiting.LeaseAnswer;
 import io.querator.queue.waiting.Waiter;
 import io.querator.queue.waiting.WaitingRoom.Parked;
@@ -89,8 +93,10 @@ class LeaseCallsTest {
     OpenPartition.in(slot, calls.room(), clock);
     slot.call(TestService.items(null, "a", "b"), in(Duration.ofMinutes(1)));
 
-    LeasedItem first = lease(calls).items().getFirst();
-    calls.giveBack(new GiveBack(List.of(first.id()), first.deadline()));
+    LeaseAnswer.Leased leased = lease(calls);
+    LeasedItem first = leased.items().getFirst();
+    calls.giveBack(GiveBack.of(leased));
+    await().until(() -> requireNonNull(slot.stats()).leased() == 0);
     LeasedItem again = lease(calls).items().getFirst();
 
     assertThat(again.id()).isEqualTo(first.id());
@@ -132,14 +138,39 @@ class LeaseCallsTest {
 
   /// The other node was asked for items, and did not say whether there were any.
   @Test
-  void saysThatNobodyKnowsWhetherAnythingWasLeased() {
+  void withdrawsTheRequestAndSaysThatNobodyKnowsWhetherAnythingWasLeased() {
+    CompletableFuture<Object> withdrawnOn = new CompletableFuture<>();
     LeaseCalls calls =
-        waitingElsewhere(ScriptedPeers.of(Map.of("lease", _ -> new LeaseAnswer.Unknown())));
+        waitingElsewhere(
+            ScriptedPeers.of(
+                Map.of(
+                    "lease", _ -> new LeaseAnswer.Unknown(),
+                    "withdraw", arguments -> withdrawnOn.complete(arguments[0]))));
     slot.load().remoteReady(new PartitionLoad.Ready(1, 0, Subqueue.PRIORITY_NORMAL));
 
     LeaseResult result = calls.lease(new Waiter("client", 1), in(Duration.ZERO), _ -> {});
 
     assertThat(result).isEqualTo(new LeaseResult.Answered(new LeaseAnswer.Unknown()));
+    assertThat(withdrawnOn).succeedsWithin(Duration.ofMinutes(1)).isEqualTo(new NodeId("other"));
+  }
+
+  @Test
+  void givesBackALeaseOfAnotherNodeThatHasRunOutOnItsWay() {
+    LeasedItem item = new LeasedItem(new ItemId(1, KEY, 2), 1, 0, 0, TestService.content("a"));
+    LeaseAnswer.Leased leased = new LeaseAnswer.Leased(0, List.of(item), 7, in(Duration.ZERO));
+    CompletableFuture<Object> command = new CompletableFuture<>();
+    LeaseCalls calls =
+        waitingElsewhere(
+            ScriptedPeers.of(
+                Map.of(
+                    "lease", _ -> leased,
+                    "execute", arguments -> new Outcome.Done<>(command.complete(arguments[1])))));
+    slot.load().remoteReady(new PartitionLoad.Ready(1, 0, Subqueue.PRIORITY_NORMAL));
+
+    LeaseResult result = calls.lease(new Waiter("client", 1), in(Duration.ZERO), _ -> {});
+
+    assertThat(result).isEqualTo(new LeaseResult.Answered(new LeaseAnswer.RanOut()));
+    assertThat(command).succeedsWithin(Duration.ofMinutes(1)).isEqualTo(GiveBack.of(leased));
   }
 
   @Test
@@ -168,7 +199,7 @@ class LeaseCallsTest {
   /// The time to wait is over, and no hint has come yet.
   @Test
   void asksAPartitionThatHasItemsUntilItDelivers() {
-    LeaseAnswer leased = new LeaseAnswer.Leased(0, List.of());
+    LeaseAnswer leased = new LeaseAnswer.Leased(0, List.of(), 1, Long.MAX_VALUE);
     Iterator<LeaseAnswer> answers =
         List.of(new LeaseAnswer.Ended(Reason.TIMEOUT), leased).iterator();
     LeaseCalls calls = waitingElsewhere(ScriptedPeers.of(Map.of("lease", _ -> answers.next())));
@@ -191,7 +222,7 @@ class LeaseCallsTest {
     InstantSource stopped = InstantSource.fixed(clock.instant());
     LeaseCalls calls = calls(List::of, peers, stopped);
     Waiter waiter = new Waiter("client", 1);
-    LeaseAnswer leased = new LeaseAnswer.Leased(0, List.of());
+    LeaseAnswer leased = new LeaseAnswer.Leased(0, List.of(), 1, Long.MAX_VALUE);
 
     LeaseResult result =
         calls.lease(
@@ -218,7 +249,7 @@ class LeaseCallsTest {
                     "others", _ -> List.of(new NodeId("other")),
                     "notifyWaiting", _ -> notified.complete(true))));
     Waiter waiter = new Waiter("client", 1);
-    LeaseAnswer leased = new LeaseAnswer.Leased(0, List.of());
+    LeaseAnswer leased = new LeaseAnswer.Leased(0, List.of(), 1, Long.MAX_VALUE);
     var _ = notified.thenRun(() -> calls.room().answer(waiter, leased));
 
     LeaseResult result =
@@ -258,12 +289,15 @@ class LeaseCallsTest {
       Supplier<List<PartitionSlot>> slots, Peers peers, InstantSource clock) {
     WaitingClients clients = new WaitingClients(clock, (_, _) -> Answer.YES);
     ReadyHints hints = new ReadyHints(new Queues(), peers);
+    GiveBacks giveBacks = new GiveBacks(peers, new NodeClock(clock));
+    ForwardedLeases forwarded = new ForwardedLeases(new Queues(), peers, giveBacks, clock);
     return new LeaseCalls(
         slots,
+        () -> Duration.ofMinutes(1),
         new PartitionSelector(() -> 0, new TenantSelector(new SplittableRandom(1))),
         clock,
         10,
-        new LeaseCalls.OtherNodes("queue", peers, clients, hints));
+        new LeaseCalls.OtherNodes("queue", peers, clients, hints, giveBacks, forwarded));
   }
 
   @Test

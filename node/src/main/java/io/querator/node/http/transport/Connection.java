@@ -107,9 +107,11 @@ public final class Connection implements ConnectionContext {
     return readAhead.watch();
   }
 
-  /// Whether the client is known to have closed its sending side. It may still be reading.
-  boolean isHalfClosed() {
-    return readAhead.hasEnded();
+  /// Whether the next write must find out if the client is still reading. That is the case if the
+  /// client has closed its sending side, or may have done so unnoticed while the process was
+  /// paused.
+  boolean mayBeGone() {
+    return readAhead.hasEnded() || (readAhead.takeAwaited() && watchdog.isCatchingUp());
   }
 
   /// Notes that the connection has left HTTP. Helidon treats it as a request that never ends.

@@ -44,6 +44,10 @@ public final class ConnectionWatchdog implements AutoCloseable {
   /// A lingering connection closes after this much silence. Any timeout may be two ticks late.
   private static final Duration LINGER_SILENT = Duration.ofMillis(300);
 
+  /// A tick that is this late shows that the process was paused. The threads that watch the
+  /// connections then get the same time to catch up.
+  private static final long PAUSE_NANOS = TimeUnit.MILLISECONDS.toNanos(500);
+
   private final ScheduledExecutorService timer =
       Executors.newSingleThreadScheduledExecutor(
           Thread.ofPlatform().daemon().name("http-watchdog").factory());
@@ -57,6 +61,8 @@ public final class ConnectionWatchdog implements AutoCloseable {
   private final long requestTicks;
   private final long writeTicks;
   private volatile long tick;
+  private volatile long lookedNanos = System.nanoTime();
+  private volatile long caughtUpNanos = lookedNanos;
 
   /// Used only by the timer's thread.
   private long nextWarningTick;
@@ -94,6 +100,16 @@ public final class ConnectionWatchdog implements AutoCloseable {
     return tick;
   }
 
+  /// Whether the process has just been paused, so that a disconnect may not have been noticed yet.
+  boolean isCatchingUp() {
+    long nowNanos = System.nanoTime();
+    return isLate(nowNanos) || nowNanos - caughtUpNanos < 0;
+  }
+
+  private boolean isLate(long nowNanos) {
+    return nowNanos - lookedNanos > TimeUnit.MILLISECONDS.toNanos(tickMillis) + PAUSE_NANOS;
+  }
+
   /// Returns the deadline, in ticks, for a connection that starts to linger now.
   long lingerUntil() {
     return tick + ticks(LINGER);
@@ -123,6 +139,11 @@ public final class ConnectionWatchdog implements AutoCloseable {
   }
 
   private void look() {
+    long nowNanos = System.nanoTime();
+    if (isLate(nowNanos)) {
+      caughtUpNanos = nowNanos + PAUSE_NANOS;
+    }
+    lookedNanos = nowNanos;
     long now = tick + 1;
     tick = now;
     for (Connection connection : connections) {

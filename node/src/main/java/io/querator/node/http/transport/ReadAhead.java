@@ -45,6 +45,9 @@ public final class ReadAhead {
   private @Nullable RuntimeException failure;
   private @Nullable Watch watch;
 
+  /// See [#takeAwaited]. Used by the thread of the connection only.
+  private boolean awaited;
+
   /// Whether the lock is needed. False while only the connection's thread uses this object.
   private volatile boolean shared;
 
@@ -95,6 +98,13 @@ public final class ReadAhead {
     } finally {
       lock.unlock();
     }
+  }
+
+  /// Returns true, once, if a handler must be told when its response does not reach the client.
+  boolean takeAwaited() {
+    boolean was = awaited;
+    awaited = false;
+    return was;
   }
 
   /// Creates a disconnect watch for one handler. It must be ended when the handler returns.
@@ -191,6 +201,7 @@ public final class ReadAhead {
     @Override
     public void onUnanswered(Runnable action) {
       unanswered = action;
+      awaited = true;
     }
 
     /// Notifies the handler that its response did not reach the client.

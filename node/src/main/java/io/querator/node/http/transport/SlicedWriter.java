@@ -30,7 +30,7 @@ final class SlicedWriter implements DataWriter {
   public void write(BufferData buffer) {
     ConnectionPhase before = connection.phase();
     beginSlice();
-    if (connection.isHalfClosed()) {
+    if (connection.mayBeGone()) {
       probe(buffer);
     }
     if (buffer.available() <= SLICE_BYTES) {
@@ -64,8 +64,8 @@ final class SlicedWriter implements DataWriter {
     socket.close();
   }
 
-  /// Sends the first bytes one by one, to find out whether a half-closed client is still reading.
-  /// If it has disconnected, the first byte causes a TCP reset and a later write fails.
+  /// Sends the first bytes one by one, to find out whether the client is still reading. If it has
+  /// disconnected, the first byte causes a TCP reset and a later write fails.
   private void probe(BufferData buffer) {
     for (int i = 0; i < PAUSES_MILLIS.length && buffer.available() > 1; i++) {
       socket.write(BufferData.create(new byte[] {(byte) buffer.read()}));
