@@ -137,7 +137,12 @@ def test_starts_at_most_sixteen_attempts(fetch, monkeypatch, route, lost):
     assert closed(attempts) == [True] * 16
 
 
-def test_tries_every_address_of_a_name(fetch, monkeypatch, lost, refusing, healthy):
+def test_tries_the_next_address_while_a_silent_one_stays_open(fetch, monkeypatch, lost, refusing, healthy):
+    def connect(attempt, address):
+        attempts.append(attempt)
+        states.append(closed(attempts))
+        real_connect(attempt, address)
+
     def resolve(*_, flags=0, **__):
         if flags & socket.AI_NUMERICHOST:
             raise socket.gaierror
@@ -145,7 +150,10 @@ def test_tries_every_address_of_a_name(fetch, monkeypatch, lost, refusing, healt
         return [(socket.AF_INET, socket.SOCK_STREAM, 0, "", each.getsockname()) for each in listeners]
 
     monkeypatch.setattr(socket, "getaddrinfo", resolve)
-    assert fetch(healthy, timeout=3, host="localhost") == b"{}"
+    attempts, states, real_connect = [], [], socket.socket.connect
+    monkeypatch.setattr(socket.socket, "connect", connect)
+    assert fetch(healthy, host="localhost") == b"{}"
+    assert (len(attempts), states[-1][1], closed(attempts)) == (3, False, [True] * 3)
 
 
 def test_a_cancellation_closes_every_attempt(route, lost):

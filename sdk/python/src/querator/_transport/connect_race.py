@@ -30,55 +30,69 @@ _Address = tuple[socket.AddressFamily, socket.SocketKind, int, str, Any]
 
 
 def connect(origin: Origin, timeout: float) -> socket.socket:
-    """Tries each address of the host. They share `timeout`, so that a silent one leaves time for the rest."""
-    addresses = _resolve(origin)
-    deadline, failure = time.monotonic() + timeout, OSError(f"{origin.host} has no address")
-    for index, address in enumerate(addresses):
-        share = max(deadline - time.monotonic(), 0.001) / (len(addresses) - index)
+    """The blocking form of `connect_async`. `timeout` is for all attempts together."""
+    untried = deque(_alternate_families(_resolve(origin)))
+    deadline, next_round, rounds = time.monotonic() + timeout, 0.0, 1
+    with contextlib.closing(_Race(OSError(f"{origin.host} has no address"))) as race:
+        while untried or race.first_attempts:
+            if (now := time.monotonic()) >= deadline:
+                raise TimeoutError("timed out")
+            if untried:
+                if not race.start(untried.popleft(), is_first=True):
+                    continue
+                next_round = now + (_NEXT_ATTEMPT_SECONDS if untried else _SECOND_ATTEMPT_SECONDS)
+            elif now >= next_round:
+                for address in race.first_attempts.values():
+                    race.start(address, is_first=False)
+                rounds += 1
+                next_round = now + _NEXT_ATTEMPT_SECONDS if rounds < _ATTEMPTS_MAX else deadline
+            if connected := race.take_winner(min(next_round, deadline) - now):
+                connected.settimeout(timeout)
+                return connected
+        raise race.failure
+
+
+class _Race:
+    """The open attempts of one blocking call."""
+
+    def __init__(self, failure: OSError) -> None:
+        self.failure = failure
+        """Why the latest address has failed."""
+        self.first_attempts: dict[socket.socket, _Address] = {}
+        self._attempts: list[socket.socket] = []
+        self._selector = selectors.DefaultSelector()
+
+    def start(self, address: _Address, is_first: bool) -> bool:
+        """Returns false if the attempt has failed at once."""
         try:
-            connected = _connect_to(address, share)
+            self._attempts.append(attempt := _new_socket(address))
+            with contextlib.suppress(BlockingIOError):
+                attempt.connect(address[4])
         except OSError as error:
-            failure = error
-        else:
-            connected.settimeout(timeout)
-            return connected
-    raise failure
+            if is_first:
+                self.failure = error
+            return False
+        self._selector.register(attempt, selectors.EVENT_WRITE, attempt)
+        if is_first:
+            self.first_attempts[attempt] = address
+        return True
 
+    def take_winner(self, seconds: float) -> socket.socket | None:
+        """Waits until an attempt ends, or for `seconds`."""
+        for key, _ in self._selector.select(seconds):
+            ended: socket.socket = key.data
+            self._selector.unregister(ended)
+            if not (code := ended.getsockopt(socket.SOL_SOCKET, socket.SO_ERROR)):
+                self._attempts.remove(ended)
+                return ended
+            if self.first_attempts.pop(ended, None):
+                self.failure = OSError(code, os.strerror(code))
+        return None
 
-def _connect_to(address: _Address, timeout: float) -> socket.socket:
-    deadline, attempts = time.monotonic() + timeout, [_new_socket(address)]
-    try:
-        attempts[0].settimeout(min(timeout, _SECOND_ATTEMPT_SECONDS))
-        with contextlib.suppress(TimeoutError):  # The socket continues to connect after its timeout.
-            attempts[0].connect(address[4])
-            return attempts.pop()
-        return attempts.pop(attempts.index(_race(address, attempts, deadline)))
-    finally:
-        for loser in attempts:
+    def close(self) -> None:
+        self._selector.close()
+        for loser in self._attempts:
             loser.close()
-
-
-def _race(address: _Address, attempts: list[socket.socket], deadline: float) -> socket.socket:
-    """Adds to `attempts` until one of them has connected, and returns that one."""
-    with selectors.DefaultSelector() as selector:
-        selector.register(attempts[0], selectors.EVENT_WRITE, attempts[0])
-        next_attempt = time.monotonic()
-        while (now := time.monotonic()) < deadline:
-            if now >= next_attempt:
-                with contextlib.suppress(OSError):  # The earlier attempts may still connect.
-                    attempts.append(another := _new_socket(address))
-                    with contextlib.suppress(BlockingIOError):
-                        another.connect(address[4])
-                    selector.register(another, selectors.EVENT_WRITE, another)
-                next_attempt = now + _NEXT_ATTEMPT_SECONDS if len(attempts) < _ATTEMPTS_MAX else deadline
-            for key, _ in selector.select(min(next_attempt, deadline) - now):
-                ended: socket.socket = key.data
-                if not (code := ended.getsockopt(socket.SOL_SOCKET, socket.SO_ERROR)):
-                    return ended
-                if ended is attempts[0]:
-                    raise OSError(code, os.strerror(code))
-                selector.unregister(ended)
-    raise TimeoutError("timed out")
 
 
 async def connect_async(origin: Origin) -> socket.socket:
