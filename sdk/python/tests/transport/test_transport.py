@@ -286,3 +286,9 @@ def test_the_blocking_client_notices_that_an_idle_connection_was_closed():
         for _ in range(2):
             assert client.call("queues.create") == {}  # This call is never repeated.
             assert closed.acquire(timeout=60)
+
+
+def test_a_transport_of_another_package_is_refused():
+    foreign = type("HTTPTransport", (), {"__module__": "httpx2", "handle_request": print})
+    with pytest.raises(TypeError, match=r"from the package httpx, .* found httpx2.HTTPTransport"):
+        Client(transport=foreign())

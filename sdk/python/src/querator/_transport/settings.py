@@ -68,6 +68,11 @@ class Configured:
         key = (os.environ.get("QUERATOR_API_KEY", "") if api_key is None else api_key).strip()
         if not re.fullmatch("[!-~]*", key):
             raise ValueError("api_key must be printable ASCII without blanks")
+        if not isinstance(transport, httpx.AsyncBaseTransport | httpx.BaseTransport | None):
+            raise TypeError(
+                "transport must come from the package httpx, such as httpx.AsyncHTTPTransport, or extend one "
+                f"of its base transports; found {type(transport).__module__}.{type(transport).__name__}"
+            )
         fails_fast = timeout is None
         timeout = positive_seconds("timeout", 60 if timeout is None else timeout)
         if timeout > 600:
