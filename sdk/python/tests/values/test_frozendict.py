@@ -62,3 +62,22 @@ def test_a_step_can_return_the_handle_of_a_job_in_it():
     tasks, seen = Tasks("shop"), []
     simulated(handle, worker_options={"strict": "0.6"}).result()
     assert seen == ["17"]
+
+
+@pytest.mark.parametrize("strict", [False, True, "0.6"])
+def test_it_can_be_the_declared_type(strict):
+    tasks = Tasks("shop", keep=60, strict=strict)
+
+    @tasks.task
+    def count(stock: frozendict[str, int], days: frozendict[date, Size] | None) -> frozendict[str, int]:
+        seen.extend((stock, days))
+        return current_item().once("copy", lambda: stock, returns=frozendict[str, int])
+
+    seen, days = [], frozendict({date(2030, 1, 2): Size.SMALL})
+    with Simulation(tasks) as simulation:
+        job = count.enqueue({"pens": 3}, days)
+        simulation.run()
+        seen.append(job.result())
+    assert (seen, set(map(type, seen))) == ([{"pens": 3}, days, {"pens": 3}], {frozendict})
+    with pytest.raises(TypeError, match=r"stock\.pens must be int"):
+        count.item(frozendict(pens="3"), None)

@@ -41,8 +41,8 @@ class Item(StepMethods, Generic[T]):
     """The decoded payload.
 
     `T` can be `bytes`, `str`, a pydantic model, a dataclass, a `TypedDict` or a JSON type. Fields can also be
-    unions, literals, enums, tuples, a `NewType`, `datetime`, `date`, `timedelta`, `Decimal`, `UUID`, `Path`
-    and `bytes`. An item that does not fit is rejected.
+    unions, literals, enums, tuples, a `frozendict`, a `NewType`, `datetime`, `date`, `timedelta`, `Decimal`,
+    `UUID`, `Path` and `bytes`. An item that does not fit is rejected.
 
     A union gets the member whose fields match best, so its members must not have identical fields. A
     dataclass field with `init=False` gets its value from the payload if the value fits, unless the class has

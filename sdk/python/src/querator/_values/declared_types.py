@@ -28,7 +28,7 @@ Options = tuple[Any, ...]
 """The types that a value may have, without unions and aliases."""
 
 LISTS = (list, Sequence, Collection, Iterable)
-MAPS = (dict, Mapping)
+MAPS = (dict, frozendict, Mapping)
 _BASIC = (
     Any,
     object,

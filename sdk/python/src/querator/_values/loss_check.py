@@ -116,7 +116,7 @@ class _Comparison:
 
     def compare(self, sent: Any, received: Any, path: _Path) -> Loss | None:
         kind = type(sent)
-        if isinstance(sent, (dict, frozendict)) and isinstance(received, dict):
+        if isinstance(sent, (dict, frozendict)) and isinstance(received, (dict, frozendict)):
             return self._compare_dicts(sent, received, path)
         if isinstance(sent, (list, tuple)) and isinstance(received, (list, tuple)):
             if len(sent) > len(received) or (kind is type(received) and len(sent) < len(received)):
@@ -152,7 +152,9 @@ class _Comparison:
                 return loss
         return None
 
-    def _compare_dicts(self, sent: Mapping[Any, Any], received: dict[Any, Any], path: _Path) -> Loss | None:
+    def _compare_dicts(
+        self, sent: Mapping[Any, Any], received: Mapping[Any, Any], path: _Path
+    ) -> Loss | None:
         parts = [(str(key), each, received[key]) for key, each in sent.items() if key in received]
         if len(parts) < len(sent):
             self.may_drop_fields = True

@@ -62,7 +62,8 @@ def _convert(value: Any, wanted: Any, path: str) -> Any:
     if isinstance(value, dict) and base in MAPS:
         if arguments and arguments[0] is not str:
             value = {_key(name, arguments[0], path): each for name, each in value.items()}
-        return {name: _convert(each, element, f"{path}.{name}") for name, each in value.items()}
+        entries = {name: _convert(each, element, f"{path}.{name}") for name, each in value.items()}
+        return frozendict(entries) if base is frozendict else entries
     if isinstance(value, list) and (base is tuple or is_named_tuple(base)):
         return _tuple(value, wanted, path)
     if isinstance(value, dict) and is_record(base):
@@ -170,7 +171,7 @@ def _distance(value: Any, converted: Any) -> int:
         converted = {each.name: getattr(converted, each.name, None) for each in dataclasses.fields(converted)}
     if isinstance(value, list) and isinstance(converted, list):
         return sum(map(_distance, value, converted, strict=False))
-    if not (isinstance(value, dict) and isinstance(converted, dict)):
+    if not (isinstance(value, dict) and isinstance(converted, dict | frozendict)):
         return 0
     kept = value.keys() & converted.keys()
     own = _DROPPED_FIELD_COST * (len(value) - len(kept)) + len(converted) - len(kept)

@@ -23,7 +23,7 @@ _JSON_TYPES = (str, int, float, list, dict, frozendict)
 
 def changes(sent: Any, received: Any, options: Options, path: str) -> Iterator[str]:
     """Describes each value that has arrived as something else. The texts contain no values."""
-    if isinstance(sent, dict | frozendict) and isinstance(received, dict):
+    if isinstance(sent, dict | frozendict) and isinstance(received, dict | frozendict):
         for key, each in sent.items():
             if key not in received:
                 if not isinstance(key, str):
