@@ -8,6 +8,7 @@ import threading
 from collections import deque
 from collections.abc import Callable
 from concurrent.futures import Future
+from contextvars import Context
 
 
 def require_native_threads(subject: str, advice: str) -> None:
@@ -20,9 +21,12 @@ def require_native_threads(subject: str, advice: str) -> None:
 
 
 def post(loop: asyncio.AbstractEventLoop, function: Callable[..., object], *arguments: object) -> None:
-    """Calls a function on another thread's loop, unless that is closed and nobody waits any more."""
+    """Calls a function on another thread's loop, unless that is closed and nobody waits any more.
+
+    The caller may be a job, whose context variables must not reach the other jobs of that loop.
+    """
     with contextlib.suppress(RuntimeError):
-        loop.call_soon_threadsafe(function, *arguments)
+        loop.call_soon_threadsafe(function, *arguments, context=Context())
 
 
 async def in_thread[T](function: Callable[[], T]) -> T:

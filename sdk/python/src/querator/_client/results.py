@@ -60,7 +60,7 @@ async def wait_for_result(
     deadline = math.inf if timeout is None else time.monotonic() + seconds("timeout", timeout)
     # The first call for progress returns at once, with the token for the next.
     state, seen, progress = "", "", ""
-    if (caller := running_item.get(None)) and deadline > time.monotonic():
+    if (caller := running_item()) and deadline > time.monotonic():
         message = "a handler waits for the result of another job, which occupies its slot"
         warn_once(
             f"{message} and can deadlock the worker; use item.gather", queue=caller.queue, kind=caller.kind

@@ -49,7 +49,7 @@ class RunningStep:
         """The stored name of this step, or of the outermost step that contains it."""
         self.inner_errors: list[Exception] = []
         """The errors of the steps inside it. The first becomes its own, whatever its function catches."""
-        self.is_stray = not call.enclosing and running_item.get(None) is not call.item
+        self.is_stray = not call.enclosing and running_item() is not call.item
         self.stray_errors: list[Exception] = []
         """The errors of the stray steps that have failed while it ran."""
 
@@ -158,7 +158,7 @@ class StepCall:
     def _callers_step(self) -> RunningStep | None:
         if (inherited := in_step.get()) and inherited.call.item is self.item:
             return inherited
-        if not (running := self.journal.blocking_step) or running_item.get(None) is self.item:
+        if not (running := self.journal.blocking_step) or running_item() is self.item:
             return None
         step, older_threads = running
         return None if threading.current_thread() in older_threads else step
@@ -166,7 +166,7 @@ class StepCall:
     def _callers_round(self) -> Round | None:
         if (inherited := in_round.get()) and inherited.journal is self.journal:
             return inherited
-        if not (current := self.journal.round) or running_item.get(None) is self.item:
+        if not (current := self.journal.round) or running_item() is self.item:
             return None
         # A new thread does not inherit the context of the thread that starts it.
         if current.older_threads is None or threading.current_thread() in current.older_threads:

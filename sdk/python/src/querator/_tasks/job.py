@@ -220,7 +220,7 @@ def _read_job(fields: Json) -> Job[Any]:
 
     # A module that only the step imports is not loaded in a replay.
     if not (tasks := tasks_by_queue.get(fields["queue"])):
-        own = tasks_by_queue.get(item.queue) if (item := running_item.get(None)) else None
+        own = tasks_by_queue.get(item.queue) if (item := running_item()) else None
         tasks = Tasks(fields["queue"], client=own.client if own else None)
     task = tasks._by_name.get(name := fields.get("task", ""))
     returns = task._types.result if task else Any

@@ -2,11 +2,11 @@
 
 import inspect
 from collections.abc import Sequence
-from contextlib import ExitStack, suppress
+from contextlib import ExitStack
 from typing import Any
 
 from .._base import Json
-from .._base.current_job import in_batch_handler
+from .._base.current_job import HandlerCall
 from .._base.outputs import Done, Split
 from .._base.step_failure import cut_text
 from .._base.telemetry import Telemetry
@@ -47,26 +47,23 @@ class BatchHandlers(Handlers):
 
     def run_call(self, call: BatchCall, wait: RunAwaitable) -> Result:
         """Runs a plain handler. If it only wraps an async one, `wait` runs what it returns."""
-        result, token, first = Result(), in_batch_handler.set(True), next(iter(call.items.values()))
+        result, first = Result(), next(iter(call.items.values()))
         try:
-            with ExitStack() as stack:
+            with HandlerCall(None), ExitStack() as stack:
                 returned = self._call_handler(call, first, stack, result)
                 _accept(call, awaited(returned, wait) if inspect.isawaitable(returned) else returned)
         except BaseException as error:  # Even sys.exit() in a handler only fails its call.
             result.fail(error, first)
-        in_batch_handler.reset(token)
         return result
 
     async def run_call_async(self, call: BatchCall) -> Result:
-        result, token, first = Result(), in_batch_handler.set(True), next(iter(call.items.values()))
+        result, first = Result(), next(iter(call.items.values()))
         try:
-            with ExitStack() as stack:
+            with HandlerCall(None), ExitStack() as stack:
                 returned = self._call_handler(call, first, stack, result)
                 _accept(call, await returned if inspect.isawaitable(returned) else returned)
         except BaseException as error:
             result.fail(error, first)
-        with suppress(ValueError):  # The garbage collector closes an abandoned handler in another context.
-            in_batch_handler.reset(token)
         return result
 
     def _call_handler(self, call: BatchCall, first: BatchItem, stack: ExitStack, result: Result) -> object:

@@ -38,6 +38,8 @@ class ThreadRunner:
         self._loop = handlers_loop
         self._starts = Inbox(handlers_loop)
         self._post_end = post_end
+        self._context = contextvars.copy_context()
+        """Each async handler begins with a copy of the context in which its worker was started."""
         self._process = os.getpid()
         self._tasks: dict[Run, asyncio.Task[Any] | None] = {}
         self._unstarted: dict[Run, bool] = {}
@@ -100,7 +102,7 @@ class ThreadRunner:
         asyncio.run_coroutine_threadsafe(self._cancellable(run, work), self._loop).result()
 
     def _start_task(self, run: Run) -> None:
-        self._loop.create_task(self._cancellable(run, self._run_async(run)))
+        self._loop.create_task(self._cancellable(run, self._run_async(run)), context=self._context.copy())
 
     async def _run_async(self, run: Run) -> None:
         if self._unstarted.pop(run, False):

@@ -4,14 +4,20 @@ import functools
 import inspect
 import threading
 from collections.abc import Awaitable, Callable, Coroutine, Mapping, Sequence
-from contextlib import AbstractContextManager, ExitStack, suppress
-from contextvars import Context, copy_context
+from contextlib import AbstractContextManager, ExitStack
+from contextvars import Context
 from dataclasses import dataclass, field
 from types import SimpleNamespace
 from typing import Any, get_args, get_origin, get_type_hints
 
 from .._base import Json
-from .._base.current_job import in_batch_handler, running_item
+from .._base.current_job import (
+    HandlerCall,
+    in_batch_handler,
+    keep_jobs_out_of_new_threads,
+    lasting_context,
+    running_item,
+)
 from .._base.log import warn_of
 from .._base.outputs import Done, Split
 from .._base.signatures import is_routine, signature_of
@@ -51,13 +57,18 @@ NEEDS_BATCH_SIZE = "batch handlers and batch_wait need batch_size"
 def current_item() -> Item[Any]:
     """The item of the running task or handler, for progress, cancellation and checkpoints.
 
-    Raises `LookupError` anywhere else, including a thread that the handler has started.
+    Raises `LookupError` anywhere else: after the handler has ended, and in a thread that it has started,
+    unless you pass its context, as in `pool.submit(contextvars.copy_context().run, work)`.
     """
-    if item := running_item.get(None):
+    if item := running_item():
         return item
-    if in_batch_handler.get():
+    if in_batch_handler():
         raise LookupError("a batch handler has no current item")
-    raise LookupError("no job is running here; enqueue the task, or test it with run_item or a Simulation")
+    raise LookupError(
+        "no job is running here; enqueue the task, or test it with run_item or a Simulation; in a thread, "
+        "pass the item, or the running job's context, as in pool.submit(contextvars.copy_context().run, f); "
+        "for a process, call the pool inside a step"
+    )
 
 
 @dataclass(slots=True)
@@ -73,7 +84,7 @@ class Result:
 
     def fail(self, error: BaseException, item: Item[Any]) -> None:
         self.raised.append(error)
-        self.context = copy_context()
+        self.context = lasting_context()
         self.verdict = verdict_of(error, masked=item._attempt.policy.since_0_6)
 
     def accept(self, returned: object, raised: BaseException | None, item: Item[Any]) -> None:
@@ -180,6 +191,7 @@ class Handlers:
         self._routes: dict[tuple[str | None, str], _Route] = {}
         self._middleware = tuple(middleware)
         self._unknown_kind_delay = unknown_kind_delay
+        keep_jobs_out_of_new_threads()
 
     def add(
         self, handler: AnyHandler, kind: str, queue: str | None = None, policy: Policy | None = None
@@ -228,46 +240,45 @@ class Handlers:
 
     def run(self, item: Item[Any], wait: RunAwaitable) -> Result:
         """Runs a plain handler. If it only wraps an async one, `wait` runs what it returns."""
-        result, token = Result(), running_item.set(item)
+        result = Result()
         item._attempt.thread = threading.get_ident()
-        try:
-            with ExitStack() as stack:
-                returned, raised = None, None
-                try:
-                    returned = self._call(item, stack, result)
-                    if returned is not None and inspect.isawaitable(returned):
-                        returned = awaited(returned, wait)
-                except BaseException as error:
-                    result.raised.append(raised := error)
-                for step in item._attempt.close():
-                    step.result()
-                if item._attempt.journal or item._attempt.async_calls:
-                    raised = finish(conclude(item, raised, blocking=True))
-                result.accept(returned, raised, item)
-        except BaseException as error:  # Even sys.exit() in a handler only fails its item.
-            result.fail(error, item)
-        running_item.reset(token)
+        with HandlerCall(item):
+            try:
+                with ExitStack() as stack:
+                    returned, raised = None, None
+                    try:
+                        returned = self._call(item, stack, result)
+                        if returned is not None and inspect.isawaitable(returned):
+                            returned = awaited(returned, wait)
+                    except BaseException as error:
+                        result.raised.append(raised := error)
+                    for step in item._attempt.close():
+                        step.result()
+                    if item._attempt.journal or item._attempt.async_calls:
+                        raised = finish(conclude(item, raised, blocking=True))
+                    result.accept(returned, raised, item)
+            except BaseException as error:  # Even sys.exit() in a handler only fails its item.
+                result.fail(error, item)
         return result
 
     async def run_async(self, item: Item[Any]) -> Result:
-        result, token = Result(), running_item.set(item)
-        try:
-            with ExitStack() as stack:
-                returned, raised = None, None
-                try:
-                    if inspect.isawaitable(returned := self._call(item, stack, result)):
-                        returned = await returned
-                except BaseException as error:
-                    result.raised.append(raised := error)
-                for step in item._attempt.close():
-                    await shielded(step)
-                if item._attempt.journal or item._attempt.async_calls:
-                    raised = await conclude(item, raised, blocking=False)
-                result.accept(returned, raised, item)
-        except BaseException as error:
-            result.fail(error, item)
-        with suppress(ValueError):  # The garbage collector closes an abandoned handler in another context.
-            running_item.reset(token)
+        result = Result()
+        with HandlerCall(item):
+            try:
+                with ExitStack() as stack:
+                    returned, raised = None, None
+                    try:
+                        if inspect.isawaitable(returned := self._call(item, stack, result)):
+                            returned = await returned
+                    except BaseException as error:
+                        result.raised.append(raised := error)
+                    for step in item._attempt.close():
+                        await shielded(step)
+                    if item._attempt.journal or item._attempt.async_calls:
+                        raised = await conclude(item, raised, blocking=False)
+                    result.accept(returned, raised, item)
+            except BaseException as error:
+                result.fail(error, item)
         return result
 
     def route(self, queue: str, kind: str) -> _Route | None:
