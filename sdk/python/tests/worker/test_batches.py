@@ -242,7 +242,7 @@ def test_retry_later_and_give_back_apply_to_all_open_items(error, action):
     assert calls[-2:] == [[0, 1], [2, 3]]
 
 
-def test_items_that_the_handler_cannot_take_end_alone_and_others_are_decoded_once():
+def test_items_that_the_handler_cannot_take_end_alone():
     @dataclass
     class Counted:
         user: int
@@ -260,7 +260,7 @@ def test_items_that_the_handler_cannot_take_end_alone_and_others_are_decoded_onc
     items = [{"user": 1}, {"user": "x"}, {"user": 2, "new": 1}, NewItem({}, kind="other"), {"user": 3}]
     verdicts = run_batch(worker, items)
     assert actions(verdicts) == "complete reject release retry complete"
-    assert (calls, decoded, verdicts[2].delay) == ([[1, 3], [1], [3]], [1, 3], 30)
+    assert (calls, decoded, verdicts[2].delay) == ([[1, 3], [1], [3]], [1, 3, 1, 3], 30)
     assert "no handler for the kind 'other'" in verdicts[3].error
 
 

@@ -235,7 +235,7 @@ def _recorded(fields: Mapping[str, Any]) -> NewItem:
         decode(payload_bytes(fields), fields.get("encoding", ""), Any),
         kind=fields.get("kind", ""),
         reference=fields.get("reference", ""),
-        headers=fields.get("headers"),
+        headers=dict(fields.get("headers", ())) or None,
         attributes=read_attributes(fields.get("attributes", ())) or None,
         delay=at or _seconds(fields, "delay"),
         priority=fields.get("priority"),

@@ -1,6 +1,7 @@
 """Runs whole workflows in a test, without a node and without waiting."""
 
 import asyncio
+import copy
 import math
 from collections import Counter, defaultdict
 from collections.abc import Iterator
@@ -228,7 +229,7 @@ class Simulation:
         return self._item_of(job, job.attempts)
 
     def _item_of(self, job: FakeJob, attempts: int) -> Item[Any]:
-        fields = {**job.fields, "id": job.id, "attempts": attempts, "error": job.error}
+        fields = {**copy.deepcopy(job.fields), "id": job.id, "attempts": attempts, "error": job.error}
         if self._jobs.keeps(job.queue):
             fields |= LEASE_FIELDS | {"last_attempt": self._jobs.is_last_attempt(job.queue, attempts)}
             if self._batch_sizes[job.queue]:  # A batch handler cannot load them to find out.

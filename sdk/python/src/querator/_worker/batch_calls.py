@@ -26,7 +26,7 @@ class BatchCall:
     def __init__(self, items: dict[int, BatchItem], is_first: bool) -> None:
         self.items = items
         self.is_first = is_first
-        """The first call decodes the payloads."""
+        """A later call has new copies of the items."""
         self.refused: dict[int, Result] = {}
         """The outcomes of the items that the handler cannot take."""
         self.marks: dict[int, Result] = {}
@@ -51,6 +51,7 @@ class BatchCalls:
         self.trace: Carrier = {}
         """The span of the latest call."""
         self._items = cast(list[BatchItem], list(items))
+        self._data = [item.data for item in items]
         self._outcomes: dict[int, Result] = {}
         self._pending: list[Sequence[int]] = [range(len(items))]
         """The items of the calls to come. The next call is last."""
@@ -70,7 +71,7 @@ class BatchCalls:
             self.count += 1
             if self.count > 1:
                 for position in positions:
-                    self._items[position] = self._items[position]._for_next_call()
+                    self._items[position] = self._items[position]._for_next_call(self._data[position])
             return BatchCall({each: self._items[each] for each in positions}, is_first=self.count == 1)
         return None
 

@@ -71,8 +71,7 @@ class BatchHandlers(Handlers):
         if route is None:
             call.refuse({at: _failure(item, self._unknown_kind(item)) for at, item in call.items.items()})
             return None
-        if call.is_first:
-            _decode(call, route)
+        _decode(call, route)
         if not (items := list(call.items.values())):
             return None
         if all(item.cancelled for item in items):

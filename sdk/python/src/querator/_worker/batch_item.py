@@ -1,7 +1,6 @@
 """The item that a batch handler receives."""
 
 import binascii
-import copy
 from collections.abc import Callable
 from typing import Any, NoReturn
 
@@ -11,6 +10,9 @@ from .._base.threads import Latch
 from .._steps.attempt_state import Attempt
 from .._steps.item import RARE_FIELDS, Item, read_rare_fields
 from .._steps.policy import Policy
+
+_LEASE_STATE = {"cancel_message", "parts", "_attempt", "_in_test", "_on_progress", "_progress", "_wake"}
+"""The attributes that the worker or a test helper sets, and that all calls share."""
 
 
 class _OnFirstUse:
@@ -39,6 +41,7 @@ class BatchItem(Item[Any]):
     _policy: Policy
     _mark: Exception | None = None
 
+    headers: Any = _OnFirstUse(lambda item: dict(item._fields.get("headers", ())))
     attributes: Any = _OnFirstUse(lambda _: {})
     parts: Any = _OnFirstUse(lambda _: Parts())
     _attempt: Any = _OnFirstUse(_new_attempt)
@@ -52,12 +55,13 @@ class BatchItem(Item[Any]):
     def _call(self, blocking: bool) -> NoReturn:
         raise RuntimeError("a batch handler cannot use steps or waits")
 
-    def _for_next_call(self) -> BatchItem:
-        """A copy, so that neither a time-out nor a thread of an earlier call affects the next call."""
-        item = copy.copy(self)
-        item._mark = None
-        if item.cancelled:
-            item.cancelled, item._wake = None, Latch()
+    def _for_next_call(self, data: bytes) -> BatchItem:
+        """Reads the item again, so that neither the changes nor the time-out of a call affect the next."""
+        item = read_batch_item(self._policy, self.queue, self.partition, self._fields)
+        item.data = data
+        vars(item).update({name: each for name, each in vars(self).copy().items() if name in _LEASE_STATE})
+        if self.cancelled:
+            item._wake = Latch()
         return item
 
 
@@ -73,7 +77,6 @@ def read_batch_item(policy: Policy, queue: str, partition: int, fields: Json) ->
     item.kind = fields.get("kind", "")
     item.reference = fields.get("reference", "")
     item.encoding = fields.get("encoding", "")
-    item.headers = fields.get("headers", {})
     item.attempts = fields.get("attempts", 1)
     item.releases = fields.get("releases", 0)
     item.error = fields.get("error", "")
