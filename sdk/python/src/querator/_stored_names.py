@@ -14,7 +14,16 @@ from ._base.outputs import Again, Done, Gather, Split
 from ._base.parts import Part, Parts
 from ._base.step_failure import StepFailure
 from ._base.telemetry import Telemetry
-from ._base.verdicts import Counts, GiveBack, Reject, RetryLater, SignalTimeout, Unreadable, Verdict
+from ._base.verdicts import (
+    Counts,
+    GiveBack,
+    Reject,
+    RetryLater,
+    ReturnedFailure,
+    SignalTimeout,
+    Unreadable,
+    Verdict,
+)
 from ._client.async_client import AsyncClient
 from ._client.client import Client
 from ._client.flow_control import Flow, Tenant
@@ -80,7 +89,16 @@ STORED_NAMES: dict[str, list[Any]] = {
     "querator._tasks": [Tasks],
     "querator._telemetry": [Telemetry],
     "querator._tls": [TlsFiles],
-    "querator._verdicts": [Counts, GiveBack, Reject, RetryLater, SignalTimeout, Unreadable, Verdict],
+    "querator._verdicts": [
+        Counts,
+        GiveBack,
+        Reject,
+        RetryLater,
+        ReturnedFailure,
+        SignalTimeout,
+        Unreadable,
+        Verdict,
+    ],
     "querator._worker": [Worker],
 }
 """The exceptions, the public classes and functions, and whatever else their pickles refer to."""

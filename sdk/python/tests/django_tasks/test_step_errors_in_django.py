@@ -59,6 +59,17 @@ def test_a_result_that_would_change_fails_the_task(queue):
     assert "result would not arrive as it was sent" in str(run(backend(), queue, totals, 2030).errors)
 
 
+@task
+def report(is_lazy):
+    return map(str, "ab") if is_lazy else {"batchItemFailures": [{"itemIdentifier": "a"}]}
+
+
+@pytest.mark.parametrize(("is_lazy", "attempts"), [(False, 2), (True, 1)])
+def test_a_returned_failure_is_retried_and_unfinished_work_is_not(queue, is_lazy, attempts):
+    result = run(backend(MAX_ATTEMPTS=2), queue, report, is_lazy)
+    assert (result.status, len(result.errors)) == ("FAILED", attempts)
+
+
 def test_a_new_parameter_does_not_end_a_task_that_has_steps():
     worker, item = backend().worker(), NewItem({}, kind=totals.module_path)
     verdict = run_item(worker, item, checkpoints={"reserve": None})

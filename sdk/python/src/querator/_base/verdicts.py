@@ -73,6 +73,10 @@ class Unreadable(GiveBack):
         """Replaces this ending if the job has stored no step."""
 
 
+class ReturnedFailure(Exception):
+    """The handler has returned a failure instead of raising it. The failure's exception is the cause."""
+
+
 class SignalTimeout(Reject):
     """A signal did not arrive in time. Unless the handler catches this, the item is rejected."""
 

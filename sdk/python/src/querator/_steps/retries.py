@@ -6,7 +6,7 @@ from dataclasses import dataclass, replace
 from .._base import Json
 from .._base.durations import parse
 from .._base.error_text import members
-from .._base.verdicts import GiveBack, RetryLater, Verdict, error_text
+from .._base.verdicts import GiveBack, RetryLater, ReturnedFailure, Verdict, error_text
 
 _DOUBLINGS_MAX = 64
 
@@ -41,6 +41,8 @@ class Retries:
     def _lists(self, error: BaseException) -> bool:
         if self.retry_on is None or isinstance(error, (*self.retry_on, RetryLater, GiveBack)):
             return True
+        if isinstance(error, ReturnedFailure):
+            return error.__cause__ is None or self._lists(error.__cause__)
         inner = members(error)
         return bool(inner) and all(map(self._lists, inner))
 

@@ -8,9 +8,10 @@ from typing import Any
 from .._base import Json
 from .._base.current_job import HandlerCall
 from .._base.outputs import Done, Split
+from .._base.returned_values import error_in
 from .._base.step_failure import cut_text
 from .._base.telemetry import Telemetry
-from .._base.verdicts import Unreadable
+from .._base.verdicts import Reject, Unreadable
 from .._steps.attempt_state import Suspended
 from .._steps.item import Item
 from .._steps.policy import Policy
@@ -113,6 +114,12 @@ def _accept(call: BatchCall, returned: object) -> None:
     """Reads the marks as soon as the handler has returned, so that later ones have no effect."""
     if isinstance(returned, Done | Split):
         raise TypeError("a batch handler cannot have results, follow-ups or parts")
+    error = error_in(returned, is_batch=True)
+    if isinstance(error, Reject):  # The handler has a bug, so splitting would find no bad item.
+        call.marks = {at: _failure(item, error) for at, item in call.items.items()}
+        return
+    if error is not None:
+        raise error
     call.marks = {at: _failure(item, item._mark) for at, item in call.items.items() if item._mark is not None}
 
 

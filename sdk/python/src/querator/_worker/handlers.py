@@ -20,6 +20,7 @@ from .._base.current_job import (
 )
 from .._base.log import warn_of
 from .._base.outputs import Done, Split
+from .._base.returned_values import error_in
 from .._base.signatures import is_routine, signature_of
 from .._base.telemetry import OFF, Carrier, Telemetry
 from .._base.verdicts import GiveBack, Reject, Verdict, verdict_of
@@ -93,6 +94,8 @@ class Result:
         Middleware therefore sees a wait as a normal return, and does not roll back what the steps have done.
         """
         attempt = item._attempt
+        if (error := error_in(returned)) is not None and raised is None:
+            raised = error
         if raised is not None:
             self.raised.append(raised)
         if attempt.ending is None and raised is not None:

@@ -16,6 +16,7 @@ from django.utils.json import normalize_json
 
 from .._base.log import warn_of
 from .._base.outputs import Done
+from .._base.returned_values import error_in
 from .._base.verdicts import GiveBack, Reject, error_text, stored_rejection, verdict_of
 from .._steps.attempt_end import conclude
 from .._steps.attempt_state import Suspended
@@ -69,11 +70,15 @@ class TaskHandler:
         task_started.send_robust(self._sender, task_result=running)
         has_run = False
         try:
-            returned, has_run = (_run_to_end if policy.since_0_6 else _run)(running, item), True
+            returned = (_run_to_end if policy.since_0_6 else _run)(running, item)
+            failure = error_in(returned)
             # These would end the attempt anyway, but only after `task_finished` had reported a success.
             item.raise_if_cancelled()
             if item._attempt.ending is not None:
                 raise Suspended
+            if failure is not None:
+                raise failure
+            has_run = True
             text = write_value("result", value := normalize_json(returned))
             if loss := loss_in(value, text, Any, "result"):
                 loss.refuse_or_warn(policy.since_0_6, item.kind, "the result")
