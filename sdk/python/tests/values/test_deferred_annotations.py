@@ -81,6 +81,39 @@ def test_only_the_item_of_a_handler_needs_a_known_type():
         Worker("shop", unknown)
 
 
+@dataclass
+class Request:
+    session: Session
+
+
+def test_an_unknown_type_is_reported_with_its_task_and_the_remedy():
+    def direct(session: Session): ...
+    def nested(request: Request): ...
+    def handle(item: Item[Request]): ...
+
+    for function in (direct, nested):
+        (tasks := Tasks("shop")).task(function)
+        with pytest.raises(NameError, match=rf"task '{function.__name__}'.*'Session'.*TYPE_CHECKING"):
+            tasks.worker()
+    with pytest.raises(NameError, match=r"handle.*'Session'.*TYPE_CHECKING"):
+        Worker("shop", handle)
+
+
+def test_import_module_registers_tasks_although_all_imports_are_lazy(tmp_path):
+    (tmp_path / "shop.py").write_text(
+        "import importlib\n"
+        "from querator import Tasks\n"
+        "tasks = Tasks('shop', keep=60)\n"
+        "importlib.import_module('billing')\n"
+    )
+    (tmp_path / "billing.py").write_text("from shop import tasks\n@tasks.task\ndef bill(): print('billed')\n")
+    source = "from querator import NewItem; from querator.testing import run_item; import shop\n"
+    source += "run_item(shop.tasks, NewItem({}, kind='bill'))"
+
+    with running(sys.executable, "-c", source, cwd=tmp_path, PYTHON_LAZY_IMPORTS="all") as process:
+        assert output_of(process) == "billed\n"
+
+
 def test_only_the_value_of_a_step_needs_a_known_type():
     def due(session: Session) -> date: ...
 

@@ -7,7 +7,8 @@ defined further down or imported only for a type checker. Here, such a name beco
 import functools
 import inspect
 from annotationlib import Format, get_annotations
-from collections.abc import Callable
+from collections.abc import Callable, Iterator
+from contextlib import contextmanager
 from typing import Any
 
 
@@ -18,6 +19,18 @@ def is_routine(function: object) -> bool:
 
 def signature_of(function: Callable[..., object], follow_wrapped: bool = True) -> inspect.Signature:
     return inspect.signature(function, follow_wrapped=follow_wrapped, annotation_format=Format.FORWARDREF)
+
+
+@contextmanager
+def resolving_annotations(subject: str) -> Iterator[None]:
+    """Adds the subject and the remedy to the `NameError` of an annotation that the SDK needs."""
+    try:
+        yield
+    except NameError as error:
+        raise NameError(
+            f"{subject} has an annotation that is unknown at run time: {error}; import that name outside "
+            "`if TYPE_CHECKING`, with `lazy from` if the import is circular"
+        ) from error
 
 
 def annotations_of(function: Callable[..., object]) -> dict[str, Any]:

@@ -9,7 +9,7 @@ from typing import Any, TypedDict, get_args, get_origin, get_type_hints
 
 from .._base import Json
 from .._base.outputs import Done, Split
-from .._base.signatures import signature_of
+from .._base.signatures import resolving_annotations, signature_of
 from .._base.strictness import refuse_or_warn
 from .._steps.item import Item
 from .._steps.policy import Policy
@@ -131,6 +131,10 @@ class TaskTypes:
 
     @cached_property
     def _hints(self) -> Json:
+        with resolving_annotations(f"the task {self._name!r}"):
+            return self._checked_hints()
+
+    def _checked_hints(self) -> Json:
         hints = get_type_hints(self._function)
         returned = hints.get("return")
         if any(each in (Done, Split) for each in (returned, *get_args(returned))):

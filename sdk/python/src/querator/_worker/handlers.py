@@ -21,7 +21,7 @@ from .._base.current_job import (
 from .._base.log import warn_of
 from .._base.outputs import Done, Split
 from .._base.returned_values import error_in
-from .._base.signatures import is_routine, signature_of
+from .._base.signatures import is_routine, resolving_annotations, signature_of
 from .._base.telemetry import OFF, Carrier, Telemetry
 from .._base.verdicts import GiveBack, Reject, Verdict, verdict_of
 from .._steps.attempt_end import conclude
@@ -130,7 +130,8 @@ class _Route:
         self.is_async = inspect.iscoroutinefunction(function)
         annotation = _annotation(handler, getattr(inspect.unwrap(function), "__globals__", {}))
         self.payload_type = _batch_payload_type(annotation) if takes_batches else _payload_type(annotation)
-        require_decodable(self.payload_type)
+        with resolving_annotations(f"the payload of {handler!r}"):
+            require_decodable(self.payload_type)
         if not policy.retired:
             self.flat_fields = fields_of_flat_record(self.payload_type)
 
