@@ -4,7 +4,7 @@ If a call with the items a, b, c and d raises because of d, the calls are abcd, 
 Items are identified by their position in the batch.
 """
 
-from collections.abc import Iterable, Sequence
+from collections.abc import Callable, Iterable, Sequence
 from typing import Any, cast
 
 from .._base.telemetry import Carrier
@@ -83,6 +83,8 @@ class BatchCalls:
             self._outcomes.update(dict.fromkeys(positions, COMPLETED))
             for position, mark in call.marks.items():
                 self.decide([position], mark)
+            if held := {self._items[at].partition for at, mark in call.marks.items() if mark.verdict.hold}:
+                self.release_open(lambda position: self._items[position].partition in held)
         elif verdict.action == "release" or verdict.delay is not None:
             self.decide(self._open(), result)
         elif len(positions) == 1:
@@ -111,6 +113,10 @@ class BatchCalls:
             if (item := self._items[position]).group:
                 group = item.tenant, item.group
                 self._blocked_after[group] = min(position, self._blocked_after.get(group, position))
+
+    def release_open(self, is_wanted: Callable[[int], bool]) -> None:
+        """Keeps items that have no outcome yet from all further calls."""
+        self.decide(filter(is_wanted, self._open()), RELEASED)
 
     def outcomes(self) -> list[Result]:
         """Ends the batch, and returns an outcome for each item. Those that have none yet are released."""

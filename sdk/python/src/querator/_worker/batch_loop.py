@@ -68,7 +68,7 @@ class BatchLoop(work_loop.WorkLoop):
         finally:
             self._reserved -= ask.reserved
         self._room -= len(leases)
-        if self._stopping or self._isolated:
+        if self._stopping or self._isolated or (leases and ask.source.settler.holds.covers(leases[0])):
             self._release(leases)
         elif leases:
             self._accept(leases, ask.source)
@@ -174,8 +174,11 @@ class BatchLoop(work_loop.WorkLoop):
         self._begin(self._work_on(leases, calls))
 
     async def _work_on(self, leases: list[Lease], calls: BatchCalls) -> None:
-        stuck = await self._watcher.run_calls(leases, calls)
+        source = self._sources[leases[0].item.queue]
+        stuck = await self._watcher.run_calls(leases, calls, source.may_start)
         await self._report(leases, calls)
+        if any(map(source.settler.holds.covers, leases)):  # A batch releases its held items when it starts.
+            self._filling.make_all_due(time.monotonic())
         del self._running[calls]
         if stuck and not stuck.result:  # A handler that ignores its cancellation keeps its slot.
             stuck.on_end = partial(self._end_run, stuck)

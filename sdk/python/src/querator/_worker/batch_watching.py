@@ -18,6 +18,8 @@ from .running_handlers import Watcher, overrun_text
 
 _CLEAN_UP_SECONDS = 0.5
 
+MayStart = Callable[[Lease], bool]
+
 
 class BatchRun(Run):
     """One call of a batch handler. Its `item` is the first of the call."""
@@ -55,13 +57,13 @@ class BatchWatcher(Watcher):
             is_alone = len(passed) == 1 and earlier.item in passed.values()
             calls.decide([position], self._refusal(lease.item, earlier) if is_alone else RELEASED)
 
-    async def run_calls(self, leases: list[Lease], calls: BatchCalls) -> Run | None:
+    async def run_calls(self, leases: list[Lease], calls: BatchCalls, may_start: MayStart) -> Run | None:
         """Returns when the batch has ended. If a handler ignores its cancellation, it returns that run."""
         changed, has_failed = asyncio.Event(), False
         wake = changed.set
         for lease in leases:
             lease.on_interrupt = wake
-        while not self.grace_over and (call := _next_call(leases, calls)):
+        while not self.grace_over and (call := _next_call(leases, calls, may_start)):
             run = self._start_call(call, wake)
             if reason := await self._watch_call(leases, run, changed):
                 await self._interrupt_call(leases, run, reason, changed)
@@ -151,8 +153,9 @@ class BatchWatcher(Watcher):
         super()._ended(run)
 
 
-def _next_call(leases: list[Lease], calls: BatchCalls) -> BatchCall | None:
+def _next_call(leases: list[Lease], calls: BatchCalls, may_start: MayStart) -> BatchCall | None:
     calls.decide([position for position, lease in enumerate(leases) if lease.interrupted], RELEASED)
+    calls.release_open(lambda position: not may_start(leases[position]))
     call = calls.next_call()
     if call and not call.is_first:
         for position, item in call.items.items():

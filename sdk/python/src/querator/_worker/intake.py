@@ -69,6 +69,10 @@ class Source:
         """Without a backlog, `queue.next` would only delay the confirmation of the completed items."""
         return self._came_full and time.monotonic() >= self._refill_after
 
+    def may_start(self, lease: Lease) -> bool:
+        """Otherwise the item is released. That cannot end a later lease, because an expiry changes the id."""
+        return time.monotonic() < lease.deadline and not self.settler.holds.covers(lease)
+
     def ask(self, items: int, reserved: int, wait: float) -> Ask:
         self._asks += 1
         return Ask(self, items, reserved, wait)

@@ -42,6 +42,8 @@ class Lease:
         self.cancellable = cancellable
         """The nodes support cancelling, so the worker can ask them about it."""
         self.arrived_at = time.monotonic()
+        self.requested_at = self.arrived_at
+        """When the call began that has brought the item."""
         self.deadline = self.arrived_at + left
         self._duration = left
         self.interrupted: CancelReason | None = None

@@ -4,6 +4,7 @@ import asyncio
 import json
 import time
 from collections.abc import Awaitable, Callable, Sequence
+from contextlib import AbstractContextManager, nullcontext
 from dataclasses import dataclass
 from typing import NamedTuple
 
@@ -15,12 +16,14 @@ from .._base.verdicts import Verdict, error_text, hold_seconds
 from .._client.batching import Entry, Gatherer
 from .._transport.connection import Call, Connection
 from .handlers import Result
+from .holds import Holds
 from .lease_extension import Lease
 
 CALL_BYTES_MAX = 200_000
 _TRY_SECONDS_MIN = 60
 _UNKNOWN_FIELD = 455
 _NO_TARGETS: frozenset[str] = frozenset()
+_NO_HOLD = nullcontext()
 
 Refill = Callable[[Call, list[Lease]], Awaitable[Json | None]]
 """May send a complete as `queue.next`. Returns the response, or nothing if the complete is still due."""
@@ -54,6 +57,7 @@ class Settler:
         refill: Refill,
         on_refused_hold: Callable[[], None],
     ) -> None:
+        self.holds = Holds()
         self._refill = refill
         self._on_refused_hold = on_refused_hold
         self._connection = connection
@@ -73,7 +77,7 @@ class Settler:
         added = result.output.get("then") or result.output.get("parts", ())
         targets = frozenset(str(each.get("queue_name", "")) for each in added) if added else _NO_TARGETS
         lane = _lane(verb, item.partition, verdict, targets)
-        with self._telemetry.settle(verb, item, result.trace) as trace:
+        with self._telemetry.settle(verb, item, result.trace) as trace, self._holding(lane):
             answer: asyncio.Future[bool] = lease.loop.create_future()
             settlement = _Settlement(lease, written, trace.get("traceparent", ""))
             size = 0 if verb == "split" else _size(written)
@@ -86,8 +90,11 @@ class Settler:
         ids = [lease.item.id for lease in leases]
         written = list(map(_retry_item, ids, verdicts, strict=True)) if verb == "retry" else ids
         lane = _lane(verb, leases[0].item.partition, verdicts[0], _NO_TARGETS)
-        with self._telemetry.settle_batch(verb, len(leases), process) as trace:
+        with self._telemetry.settle_batch(verb, len(leases), process) as trace, self._holding(lane):
             return await self._call(lane, leases, written, trace.get("traceparent", ""))
+
+    def _holding(self, lane: _Lane) -> AbstractContextManager[None]:
+        return self.holds.sending(lane.partition, lane.hold) if lane.hold else _NO_HOLD
 
     async def _send(self, lane: _Lane, batch: list[_Settlement]) -> list[bool]:
         leases, written = [each.lease for each in batch], [each.written for each in batch]
@@ -96,6 +103,8 @@ class Settler:
     async def _call(
         self, lane: _Lane, leases: list[Lease], written: Sequence[Json | str], traceparent: str
     ) -> list[bool]:
+        if lane.verb == "release" and not lane.hold:
+            await self.holds.until_known(lane.partition)
         fields = {"queue_name": self._queue, "partition": lane.partition, **_fields(lane, written)}
         call = Call(f"queue.{lane.verb}", fields, traceparent, persistent=True)
         try:
@@ -105,7 +114,9 @@ class Settler:
             if not (lane.hold and is_too_old) or error.outcome == "unknown":
                 raise
             self._on_refused_hold()
-            return await self._call(lane._replace(hold=0), leases, written, traceparent)
+            del fields["hold"]
+            call = Call(call.name, fields, traceparent, persistent=True)
+            gone, cancelled = await self._deliver(call, leases)
         for lease in leases:
             lease.confirmed = lease.item.id not in gone
             if lease.item.id in cancelled and not lease.cancelled:

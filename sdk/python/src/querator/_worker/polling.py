@@ -10,7 +10,7 @@ from collections.abc import Callable
 from typing import TYPE_CHECKING, Any
 
 from .._base import Json
-from .._base.durations import as_text, parse
+from .._base.durations import as_text, parse, parse_time
 from .._base.errors import QueratorError, ends_worker
 from .._base.log import warn
 from .._base.parts import FetchPage, Page
@@ -113,17 +113,18 @@ class Poller:
     def _read(self, answer: Json, began: float) -> list[Lease]:
         self._failures, self._contact.failed_at = 0, -math.inf
         loop, partition = asyncio.get_running_loop(), answer.get("partition", 0)
-        cancellable, leases = answer.get("cancellable", False), []
+        cancellable, leases, waited = answer.get("cancellable", False), [], time.monotonic() - began
         for fields in answer.get("items", ()):
             item = self._read_item(self._queue, partition, fields)
-            lease = Lease(loop, item, parse(fields["lease_left"]), fields.get("isolated", False), cancellable)
+            lease = Lease(loop, item, _time_left(fields, waited), fields.get("isolated", False), cancellable)
+            lease.requested_at = began
             fields.pop("bytes", None)
             lease.fields = fields
             if item.step:
                 item.parts._fetch = self._parts_of(item.id, item.origin)
             leases.append(lease)
         if leases:
-            self._telemetry.received([lease.item for lease in leases], time.monotonic() - began)
+            self._telemetry.received([lease.item for lease in leases], waited)
         return leases
 
     def _parts_of(self, current: str, origin: str) -> FetchPage:
@@ -159,6 +160,18 @@ class Poller:
         if self._failures % 20 == 1:
             warn("cannot lease; trying again", queue=self._queue, error=str(error))
         await asyncio.sleep(backoff(self._failures))
+
+
+def _time_left(fields: Json, waited: float) -> float:
+    """`lease_left` is out of date if the worker was frozen while the response waited in its socket.
+
+    Only the wall clock shows that, so it is asked if the call has taken longer than the lease. If it is
+    wrong, the item is released, and the next call gets it at once.
+    """
+    left = parse(fields["lease_left"])
+    if left > waited or "lease_deadline" not in fields:
+        return left
+    return left if time.time() < parse_time(fields["lease_deadline"]).timestamp() else 0
 
 
 def _new_client_id() -> str:

@@ -361,6 +361,11 @@ class WorkLoop:
             await self._reporter.settle(group.popleft(), None)
             await asyncio.gather(*map(self._reporter.drop, group))
             return True
+        may_start = self._sources[group[0].item.queue].may_start
+        if not may_start(group[0]):
+            self._prefetch.free_handler()
+            await self._give_back(group)
+            return True
         if self._refuses(group):
             self._prefetch.free_handler()
             return True
@@ -372,7 +377,8 @@ class WorkLoop:
             result = await self._watcher.watch(lease, run)
             if run.result and not group:
                 self._prefetch.free_handler()
-                if self._plan.processes:
+                # The next item in line must find the hold.
+                if self._plan.processes and not run.result.verdict.hold:
                     await self._prefetch.linger()
                 await self._reporter.settle(lease, result)
                 free_variables(run.result)
@@ -380,7 +386,9 @@ class WorkLoop:
             fate = await self._reporter.settle(lease, result)
             free_variables(run.result)
             removed = run.result and lease.confirmed and fate in ("complete", "reject")
-            if not group or not removed or self._stopping or self._isolating or group[0].lost:
+            if not group or not removed or self._stopping or self._isolating:
+                break
+            if group[0].lost or not may_start(group[0]):
                 break
         if group:
             await asyncio.gather(*map(self._reporter.drop, group))
