@@ -1,5 +1,6 @@
 """`GiveBack(hold=True)`, and the queue setting `strict_order`, on a node and in a `Simulation`."""
 
+import asyncio
 import json
 import os
 import pickle
@@ -12,16 +13,16 @@ from querator import Client, GiveBack, NewItem, QueratorError, Reject, Tasks, Ve
 from querator._base.verdicts import verdict_of
 from querator._worker.handlers import Result
 from querator._worker.processes.protocol import read_result, write_result
-from querator.testing import FakeQueue, Simulation, local_node
+from querator.testing import FakeQueue, Simulation, local_node, run_item
 
 
-def test_a_verdict_holds_only_if_asked_to_and_for_some_time():
+def test_a_verdict_holds_only_if_asked_to():
     class OwnHold(GiveBack):
         hold = True
 
     holding = pickle.loads(pickle.dumps(GiveBack(5, hold=True)))
     assert verdict_of(ExceptionGroup("", [GiveBack(9), holding])) == Verdict("release", 9, hold=True)
-    assert not any(verdict_of(each).hold for each in (GiveBack(5), GiveBack(0, hold=True), OwnHold(5)))
+    assert not any(verdict_of(each).hold for each in (GiveBack(5), OwnHold(5)))
 
 
 def test_a_child_process_passes_the_hold_on():
@@ -31,6 +32,51 @@ def test_a_child_process_passes_the_hold_on():
 
 def hold_an_hour(_):
     raise GiveBack(3600, hold=True)
+
+
+def hold_in_a_task_group():
+    raise ExceptionGroup("", [GiveBack(3600, hold=True)])
+
+
+@pytest.mark.parametrize("strict", [False, "0.6"])
+@pytest.mark.parametrize("attempts", [None, 1, 3])
+@pytest.mark.parametrize(
+    "handle",
+    [
+        lambda item, n: item.once("a", lambda: hold_an_hour(item), attempts=n),
+        lambda item, n: item.once("a", hold_in_a_task_group, attempts=n),
+        lambda item, n: item.once_async("a", lambda: hold_an_hour(item), attempts=n),
+        lambda item, n: item.once(
+            "a", lambda: item.once("b", lambda: hold_an_hour(item), attempts=n), attempts=n
+        ),
+        lambda item, n: item.loop("a", lambda _: item.once("b", lambda: hold_an_hour(item), attempts=n), 0),
+    ],
+    ids=["step", "task group", "async step", "inner step", "loop"],
+)
+def test_a_step_keeps_its_hold(strict, attempts, handle):
+    worker = Worker("q", lambda item: handle(item, attempts), strict=strict)
+    assert run_item(worker, 0) == Verdict("release", 3600, hold=True)
+
+
+@pytest.mark.parametrize("strict", [False, "0.6"])
+def test_a_hold_beats_the_plain_release_of_a_concurrent_step(strict):
+    async def handle(item):
+        async def give_back():
+            await holding.wait()
+            releasing.set()
+            raise GiveBack(1)
+
+        async def hold():
+            holding.set()
+            await releasing.wait()
+            hold_an_hour(item)
+
+        holding, releasing = asyncio.Event(), asyncio.Event()
+        await asyncio.gather(
+            *(item.once_async(each.__name__, each, attempts=3) for each in (give_back, hold))
+        )
+
+    assert run_item(Worker("q", handle, strict=strict), 0) == Verdict("release", 3600, hold=True)
 
 
 @pytest.mark.skipif(not os.environ.get("QUERATOR_COMMAND"), reason="set QUERATOR_COMMAND")

@@ -10,7 +10,7 @@ from .outputs import Done, Split
 from .step_failure import StepFailure
 
 _ERROR_BYTES_MAX = 2000
-_HOLD_SECONDS_MIN = 0.001
+_HOLD_SECONDS_MIN = 1
 _HOLD_SECONDS_MAX = 3600
 
 
@@ -32,10 +32,11 @@ class GiveBack(Exception):
     _hold = False  # A subclass may have its own `hold`, and may skip `__init__`.
 
     def __init__(self, delay: Duration = 0, *, hold: bool = False) -> None:
-        """With `hold`, the item's partition delivers nothing to any worker for `delay`, or at most an hour.
+        """With `hold`, the item's partition delivers nothing to any worker for `delay`.
 
-        Use it when a provider answers 429 with `Retry-After`. It needs nodes of version 0.8.0. The hold ends
-        early if the partition moves to another node, or if its owner restarts.
+        Use it with `retry_after` when a provider answers 429. A hold lasts from a second to an hour, and the
+        worker also releases the items of that partition that it has not started. It needs nodes of version
+        0.8.0. The hold ends early if the partition moves to another node, or if its owner restarts.
         """
         super().__init__(delay)
         self.delay = seconds("delay", delay)
@@ -127,7 +128,7 @@ def error_text(verdict: Verdict) -> str:
 
 
 def hold_seconds(verdict: Verdict) -> float:
-    return min(verdict.delay or 0, _HOLD_SECONDS_MAX) if verdict.hold else 0
+    return min(max(verdict.delay or 0, _HOLD_SECONDS_MIN), _HOLD_SECONDS_MAX) if verdict.hold else 0
 
 
 def verdict_of(raised: BaseException, masked: bool = False) -> Verdict:
@@ -146,7 +147,7 @@ def _requested(raised: BaseException, masked: bool) -> Verdict:
         return Verdict("retry", delay, _joined(getattr(each, "reason", "") for each in leaves))
     if all(isinstance(each, GiveBack) for each in leaves):
         reason = raised.reason if isinstance(raised, Unreadable) else ""
-        holds = delay >= _HOLD_SECONDS_MIN and any(getattr(each, "_hold", False) for each in leaves)
+        holds = any(getattr(each, "_hold", False) for each in leaves)
         return Verdict("release", delay or None, reason, hold=holds)
     if all(isinstance(each, Reject) for each in leaves):
         return Verdict("reject", error=_joined(leaves), cause=raised)

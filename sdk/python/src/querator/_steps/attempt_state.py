@@ -11,7 +11,7 @@ from contextlib import contextmanager
 from typing import TYPE_CHECKING, Any
 
 from .._base import Json
-from .._base.verdicts import GiveBack, Unreadable
+from .._base.verdicts import GiveBack, Reject, Unreadable, hold_seconds, verdict_of
 from .checkpoints import Journal, Round
 from .policy import Policy
 from .replay_order import IDLE_TURNS
@@ -97,6 +97,8 @@ class Attempt:
     def end(self, ending: object) -> None:
         """Concurrent waits are merged. The first gather beats them, and an exception beats all."""
         with self.lock:
+            if isinstance(self.ending, Reject):
+                return
             if isinstance(ending, Exception):
                 self.ending = max(self.ending, ending, key=_weight)
             elif isinstance(ending, Wait) and isinstance(self.ending, Wait):
@@ -159,7 +161,7 @@ def _weight(ending: object) -> tuple[int, float]:
         return 1, ending.delay
     if isinstance(ending, Unreadable):
         return 2, 0
-    return 3 if isinstance(ending, Exception) else 0, 0
+    return (3, hold_seconds(verdict_of(ending))) if isinstance(ending, Exception) else (0, 0)
 
 
 class Wait:

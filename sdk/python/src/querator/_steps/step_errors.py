@@ -179,7 +179,7 @@ async def _count(failed: _FailedStep, attempts: int) -> Rejected:
     """Returns the step's rejection after its last attempt. An earlier error gives the job back."""
     call, name, error, _ = failed
     if (requested := verdict_of(error)).action == "release":
-        call.fail(GiveBack(requested.delay or 0))
+        call.fail(GiveBack(requested.delay or 0, hold=requested.hold))
     record = _described(failed)
     count = record["count"] = record["count"] + 1
     if count >= attempts:

@@ -6,7 +6,7 @@ from weakref import WeakSet
 
 from ..._base.error_text import describe, safe_str, storable_text
 from ..._base.strictness import warn_once
-from ..._base.verdicts import GiveBack, Reject
+from ..._base.verdicts import Reject, verdict_of
 from ..._values.payloads import to_json
 from ..checkpoints import ATTEMPTS_PREFIX, Round, prefixed
 from ..error_rules import ErrorRule, Rejected, after_last_attempt
@@ -85,7 +85,7 @@ class CaughtErrors(ErrorRule):
 
 async def _count_error(call: StepCall, name: str, error: Exception, attempts: int) -> Rejected:
     """Returns the step's rejection after its last attempt. An earlier error ends the job's attempt."""
-    if isinstance(error, GiveBack):
+    if verdict_of(error).action == "release":
         call.fail(error)
     counter = prefixed(ATTEMPTS_PREFIX, name)
     count, text = (call.stored_value(counter) or {}).get("count", 0) + 1, storable_text(describe(error))
