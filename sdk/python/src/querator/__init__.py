@@ -3,6 +3,7 @@
 from ._base.errors import QueratorError
 from ._base.outputs import Again, Done, Split
 from ._base.parts import Part, Parts
+from ._base.retry_after_header import retry_after
 from ._base.step_failure import StepFailure
 from ._base.verdicts import Counts, GiveBack, Reject, RetryLater, SignalTimeout, Verdict
 from ._client.async_client import AsyncClient
@@ -88,6 +89,7 @@ __all__ = [
     "in_child_process",
     "new_alias",
     "outbox_row",
+    "retry_after",
     "tenant_secret",
 ]
 
