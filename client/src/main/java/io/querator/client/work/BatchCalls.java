@@ -57,8 +57,8 @@ final class BatchCalls {
       open.removeIf(held -> held.outcome != null || held.isJobCancelled());
       if (!open.isEmpty()) {
         if (begun) {
-          // The marks and the time-out of an earlier call must not reach this one.
-          open.forEach(held -> held.item = held.item.again());
+          // The marks, the time-out and the changed payloads of an earlier call must not reach this one.
+          open.forEach(held -> held.item = held.item.again(held.sent.toByteArray()));
         }
         begun = true;
         return new BatchCall(handlers, route, open);

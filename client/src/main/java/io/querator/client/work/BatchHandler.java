@@ -11,7 +11,8 @@ import java.util.List;
 /// | throws anything else, including [Reject] | are run again in two halves, until the item that causes the error fails alone |
 ///
 /// A handler must be thread-safe and idempotent, because the items of a call that throws are passed
-/// to it again. Only an item that fails alone uses an attempt.
+/// to it again, with their payloads as they were sent. Only an item that fails alone uses an
+/// attempt.
 ///
 /// If an item of a group is not completed, the later items of that group are released, even if the
 /// handler has processed them. A handler that marks an item must therefore skip those items.

@@ -75,6 +75,9 @@ final class BatchLoop implements Holder {
   @Override
   public void take(String queue, QueueLeaseResponse answer, boolean wanted) {
     List<Held> arrived = Held.allOf(answer, queues.of(queue), mailbox);
+    for (int i = 0; i < arrived.size(); i++) {
+      arrived.get(i).sent = answer.getItems(i).getBytes();
+    }
     held += arrived.size();
     if (!wanted || isolated != null) {
       release(queue, arrived);

@@ -16,12 +16,13 @@ final class BatchRoute<T> {
     this.handler = requireNonNull(handler, "handler");
   }
 
-  /// Calls the handler with a list of its own, which it may change.
+  /// Calls the handler with a list and payloads of its own, which it may change.
   @SuppressWarnings("unchecked") // This route's decoder has produced the payloads.
   void handle(List<Held> items) throws Exception {
     List<Item<T>> decoded = new ArrayList<>(items.size());
     for (Held held : items) {
       decoded.add(held.item.with((T) requireNonNull(held.decoded)));
+      held.decoded = null;
     }
     handler.handle(decoded);
   }

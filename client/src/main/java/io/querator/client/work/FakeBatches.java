@@ -2,6 +2,7 @@ package io.querator.client.work;
 
 import static java.util.Objects.requireNonNull;
 
+import com.google.protobuf.ByteString;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.Iterator;
@@ -63,6 +64,7 @@ final class FakeBatches {
         route = own;
         calls = calls == null ? new BatchCalls(worker.handlers(), own) : calls;
         Held held = new Held(item.get(), Delivery.NONE);
+        held.sent = ByteString.copyFrom(held.item.payload());
         calls.add(held);
         jobs.put(held, job);
       }
@@ -72,12 +74,12 @@ final class FakeBatches {
 
   /// Runs one batch of these payloads, and returns their outcomes in order.
   static <T> List<Ending> run(BatchHandler<T> handler, List<T> payloads) {
-    Map<String, T> byId = new HashMap<>();
-    BatchRoute<T> route = new BatchRoute<>(item -> requireNonNull(byId.get(item.id())), handler);
+    Map<String, GivenPayload<T>> byId = new HashMap<>();
+    BatchRoute<T> route = new BatchRoute<>(item -> requireNonNull(byId.get(item.id())).forCall(), handler);
     BatchCalls calls = new BatchCalls(Handlers.of(route), route);
     for (T payload : payloads) {
       Item<byte[]> item = FakeQueue.newItem(byId.size() + 1);
-      byId.put(item.id(), requireNonNull(payload, "payload"));
+      byId.put(item.id(), new GivenPayload<>(requireNonNull(payload, "payload")));
       calls.add(new Held(item, Delivery.NONE));
     }
     run(calls, held -> {});

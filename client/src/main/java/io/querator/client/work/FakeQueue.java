@@ -85,7 +85,8 @@ public final class FakeQueue implements Producer {
   }
 
   /// Runs a batch handler on these payloads as a worker would, with further calls for the halves of
-  /// a call that throws.
+  /// a call that throws. If a call has changed a payload, the next one gets a copy that is read
+  /// from the payload's original JSON.
   ///
   /// @return what a worker would do with each item, in order
   public static <T> List<Ending> runBatch(BatchHandler<T> handler, List<T> payloads) {

@@ -132,8 +132,10 @@ record Handlers(
     if (handler == null) {
       throw unknownKind(item);
     }
+    // Middleware may call the handler again, which must not get the bytes that it has changed.
+    Item<byte[]> own = middleware.isEmpty() ? item : item.with(item.payload().clone());
     // Middleware sees a wait as a normal return, and not as an error.
-    item.attempt().supervise(() -> handler.handle(item));
+    item.attempt().supervise(() -> handler.handle(own));
   }
 
   private Verdict unknownKind(Item<?> item) {

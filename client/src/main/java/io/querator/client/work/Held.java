@@ -2,6 +2,7 @@ package io.querator.client.work;
 
 import static java.util.Objects.requireNonNull;
 
+import com.google.protobuf.ByteString;
 import io.opentelemetry.context.Context;
 import io.querator.client.GoDuration;
 import io.querator.client.Limits;
@@ -74,7 +75,10 @@ final class Held {
   /// Null in a worker that handles single items.
   @Nullable LeasedBatch batch;
 
-  /// In a batch, the payload once a handler's thread has decoded it.
+  /// In a batch, the payload as it was sent, because a handler or a codec may change the item's.
+  ByteString sent = ByteString.EMPTY;
+
+  /// In a batch, the decoded payload until a call of the handler takes it.
   @Nullable Object decoded;
 
   /// In a batch, what becomes the [#ending] when the batch ends. Null while the item is open.

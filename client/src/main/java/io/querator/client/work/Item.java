@@ -104,8 +104,8 @@ public final class Item<T> {
   }
 
   /// Returns the item for a further call of a batch handler.
-  Item<T> again() {
-    return new Item<>(attempt.again(), partition, payload, round);
+  Item<byte[]> again(byte[] sent) {
+    return new Item<>(attempt.again(), partition, sent, round);
   }
 
   Item<T> in(Scope scope) {

@@ -107,7 +107,7 @@
 ///
 /// - The fakes that users create: `FakeNode`, `FakeQueue`
 /// - Their calls and their state: `FakeCalls`, `FakeQueueState`, `FakeItems`, `FakeJob`,
-///   `FakeJobs`, `FakeCheckpoints`, `FakeFailureHandlers`, `FakeBatches`
+///   `FakeJobs`, `FakeCheckpoints`, `FakeFailureHandlers`, `FakeBatches`, `GivenPayload`
 /// - Checks in a test that a handler is deterministic: `StraightRun`, `Replay`, `Probe`
 /// - A real node in a process of its own: `LocalNode`
 @NullMarked

@@ -166,6 +166,25 @@ final class BatchesTest {
   }
 
   @Test
+  void givesEachHalfItsBytesAsTheyWereSent() throws Exception {
+    List<Byte> seen = new CopyOnWriteArrayList<>();
+    BatchHandler<byte[]> changing =
+        items -> {
+          items.forEach(item -> seen.add(item.payload()[0]++));
+          if (items.size() > 1) {
+            throw new IllegalStateException("too many");
+          }
+        };
+
+    startWith(
+        Worker.builder(node.client(), "q").batches(2).handleBatch(Codec.bytes(), changing),
+        each(items("a", "b"), item -> item.setBytes(ByteString.copyFrom(new byte[1000]))));
+
+    assertThat(completed()).containsExactly("a", "b");
+    assertThat(seen).hasSize(4).containsOnly((byte) 0);
+  }
+
+  @Test
   void releasesTheItemsOfAGroupThatDoNotFitItsBatch() throws Exception {
     startWith(worker(3, LONG_WAIT).concurrency(2), items("a"));
 

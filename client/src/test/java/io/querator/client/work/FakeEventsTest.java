@@ -11,8 +11,10 @@ import io.querator.client.task.Tasks;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -59,6 +61,73 @@ final class FakeEventsTest {
     assertThat(seen).containsExactly("abcde", "abc", "ab", "c", "de");
     assertThat(endings).map(Ending::error).containsExactly("", "", "bad", "", "");
     assertThat(endings).filteredOn(Ending.COMPLETED::equals).hasSize(4);
+  }
+
+  record Row(List<Integer> prices) {}
+
+  private void multiply(List<Row> rows) {
+    rows.forEach(row -> row.prices().replaceAll(price -> price * 100));
+    if (rows.stream().anyMatch(row -> row.prices().contains(0))) {
+      throw new Reject("bad");
+    }
+    rows.forEach(row -> seen.addAll(row.prices()));
+  }
+
+  private static List<Row> rows() {
+    return Stream.of(5, 6, 0, 7).map(price -> new Row(Arrays.asList(price))).toList();
+  }
+
+  @Test
+  void givesEachCallOfATaskItsPayloadsAsTheyWereSent() {
+    Task<Row, Void> task = QUEUE.task("row", Row.class);
+    tasks.enqueueAll(task, rows());
+
+    node.run(
+        tasks
+            .worker()
+            .handleBatch(task, items -> multiply(items.stream().map(Item::payload).toList()))
+            .configure(worker -> worker.batches(4))
+            .build());
+
+    assertThat(seen).containsExactly(500, 600, 700);
+  }
+
+  @Test
+  void runsEachHalfWithThePayloadsAsTheyWereGiven() {
+    FakeQueue.runBatch(items -> multiply(items.stream().map(Item::payload).toList()), rows());
+
+    assertThat(seen).containsExactly(500, 600, 700);
+  }
+
+  @Test
+  void refusesToRunAgainWithAChangedPayloadThatItCannotCopy() {
+    List<Ending> endings =
+        FakeQueue.runBatch(
+            items -> {
+              items.getFirst().payload().add(2L);
+              throw new Reject("bad");
+            },
+            List.of(new ArrayList<Object>(List.of(Duration.ZERO)), new ArrayList<Object>()));
+
+    assertThat(endings.getFirst().error()).contains("runBatch cannot copy", "FakeQueue.drain");
+    assertThat(endings.getLast().error()).isEqualTo("bad");
+  }
+
+  @Test
+  void givesAHandlerUnchangedBytesWhenMiddlewareCallsItAgain() {
+    FakeQueue queue = new FakeQueue();
+    queue.produce(NewItem.text("a"));
+
+    queue.drain(
+        Worker.builder(node.client(), "fake")
+            .use((_, next) -> {
+              next.proceed();
+              next.proceed();
+            })
+            .handle(Codec.bytes(), item -> seen.add((char) item.payload()[0]++))
+            .build());
+
+    assertThat(seen).containsExactly('a', 'a');
   }
 
   @Test
