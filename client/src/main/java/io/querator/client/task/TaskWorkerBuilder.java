@@ -8,6 +8,7 @@ import io.querator.client.work.BatchHandler;
 import io.querator.client.work.Failed;
 import io.querator.client.work.Handler;
 import io.querator.client.work.Item;
+import io.querator.client.work.ReturnedValues;
 import io.querator.client.work.TaskRules;
 import io.querator.client.work.TaskWiring;
 import io.querator.client.work.Worker;
@@ -32,7 +33,9 @@ public final class TaskWorkerBuilder {
   private final List<Consumer<Worker.Builder>> settings = new ArrayList<>();
   private boolean inBackground;
 
-  /// Like a [Handler], but returns the job's result, or null for none.
+  /// Like a [Handler], but returns the job's result, or null for none. A result that is or contains
+  /// an exception or a failed future fails the attempt. Unfinished work, such as a `Stream` or a
+  /// running future, rejects the job.
   @FunctionalInterface
   public interface ResultHandler<P, R> {
     @Nullable R handle(Item<P> item) throws Exception;
@@ -58,6 +61,7 @@ public final class TaskWorkerBuilder {
         task,
         item -> {
           Object result = handler.handle(item);
+          ReturnedValues.check(result);
           if (result != null) {
             item.setResult(result);
           }

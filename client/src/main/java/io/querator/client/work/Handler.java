@@ -14,6 +14,8 @@ import java.util.List;
 /// | throws anything else | retried after the queue's `retry_delay` | yes |
 /// | was cancelled | see [Cancellation] | |
 ///
+/// Java drops the value of a lambda here, so wait for every future that the handler starts.
+///
 /// A handler must be thread-safe and idempotent, because several threads call it concurrently, and
 /// an item is delivered again if its worker dies.
 @FunctionalInterface
@@ -65,10 +67,12 @@ public interface Handler<T> {
         item.attempt().revealErrors(() -> handler.handle(item));
       } catch (Exception | Error e) {
         Throwable thrown = Throwables.normalize(e);
+        Throwable meant =
+            thrown instanceof ReturnedValues.FailureException ? thrown.getCause() : thrown;
         if (thrown instanceof Verdict
             || thrown instanceof Attempt.Unwind
             || item.attempt().isBroken()
-            || retried.stream().anyMatch(type -> type.isInstance(thrown) || type.isInstance(e))) {
+            || retried.stream().anyMatch(type -> type.isInstance(meant) || type.isInstance(e))) {
           throw e;
         }
         item.attempt().conclude(e);

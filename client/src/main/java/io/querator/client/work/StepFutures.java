@@ -1,5 +1,7 @@
 package io.querator.client.work;
 
+import static java.util.Objects.requireNonNull;
+
 import java.lang.invoke.MethodType;
 import java.lang.invoke.SerializedLambda;
 import java.lang.reflect.Method;
@@ -9,13 +11,13 @@ import java.util.concurrent.Future;
 import java.util.concurrent.atomic.AtomicReference;
 import org.jspecify.annotations.Nullable;
 
-/// Keeps a step from being stored as finished while its future can still fail.
+/// Keeps a step from being stored as finished while its work is unfinished or has failed.
 final class StepFutures {
-  /// By the class of a method reference, whether its method returns a future, once that is known.
-  private static final ClassValue<AtomicReference<@Nullable Boolean>> RETURNS_FUTURE =
+  /// By the class of a method reference, the type that its method returns, once that is known.
+  private static final ClassValue<AtomicReference<@Nullable Class<?>>> RETURN_TYPES =
       new ClassValue<>() {
         @Override
-        protected AtomicReference<@Nullable Boolean> computeValue(Class<?> type) {
+        protected AtomicReference<@Nullable Class<?>> computeValue(Class<?> type) {
           return new AtomicReference<>();
         }
       };
@@ -24,6 +26,14 @@ final class StepFutures {
 
   static boolean isFuture(Class<?> type) {
     return Future.class.isAssignableFrom(type) || CompletionStage.class.isAssignableFrom(type);
+  }
+
+  /// Returns null if the value is not a future.
+  static @Nullable Future<?> asFuture(@Nullable Object value) {
+    if (value instanceof CompletionStage<?> stage) {
+      return stage.toCompletableFuture();
+    }
+    return value instanceof Future<?> future ? future : null;
   }
 
   static @Nullable Object await(Future<?> future) throws InterruptedException {
@@ -37,28 +47,39 @@ final class StepFutures {
     }
   }
 
-  /// Drops the value of a step without a result, after waiting for it if it is a future.
+  /// Drops the value of a step without a result, after waiting for it if it is a future. The
+  /// handler never sees that value, so it is checked like the handler's own.
   static @Nullable Void discard(Attempt attempt, @Nullable Object value)
       throws InterruptedException {
-    if (value != null && isFuture(value.getClass())) {
-      if (attempt.rules.since06()) {
-        await(
-            value instanceof CompletionStage<?> stage
-                ? stage.toCompletableFuture()
-                : (Future<?>) value);
-      } else {
-        warn(attempt);
+    Future<?> future = asFuture(value);
+    if (future == null) {
+      try {
+        ReturnedValues.check("a step", value);
+      } catch (Reject bug) {
+        // A handler must not recover from this as it does from a step's own rejection.
+        throw attempt.fail(bug);
       }
+    } else if (attempt.rules.since06()) {
+      await(future);
+    } else {
+      warn(attempt);
     }
     return null;
   }
 
   /// Calls a method reference, whose value the JVM drops.
   static @Nullable Object invoke(Attempt attempt, Item.ActionReference step) throws Exception {
-    if (Boolean.TRUE.equals(
-        RETURNS_FUTURE
-            .get(step.getClass())
-            .updateAndGet(known -> known != null ? known : returnsFuture(step)))) {
+    Class<?> type =
+        requireNonNull(
+            RETURN_TYPES
+                .get(step.getClass())
+                .updateAndGet(known -> known != null ? known : returnType(step)));
+    if (ReturnedValues.isLazy(type)) {
+      throw attempt.reject(
+          "a step cannot start, because it is a reference to a method that returns unfinished work (%s); call the method in a lambda, and finish the work there"
+              .formatted(type.getName()));
+    }
+    if (isFuture(type)) {
       if (attempt.rules.since06()) {
         throw attempt.reject(
             "a step cannot start, because it is a reference to a method that returns a future; use onceFuture, or call the method in a lambda");
@@ -74,18 +95,17 @@ final class StepFutures {
         attempt.queue);
   }
 
-  /// Returns false if the method cannot be inspected, as in a module that is not open.
-  private static boolean returnsFuture(Item.ActionReference step) {
+  /// Returns `void` if the method cannot be inspected, as in a module that is not open.
+  private static Class<?> returnType(Item.ActionReference step) {
     try {
       Method describe = step.getClass().getDeclaredMethod("writeReplace");
-      return describe.trySetAccessible()
-          && describe.invoke(step) instanceof SerializedLambda target
-          && isFuture(
-              MethodType.fromMethodDescriptorString(
-                      target.getImplMethodSignature(), step.getClass().getClassLoader())
-                  .returnType());
+      return describe.trySetAccessible() && describe.invoke(step) instanceof SerializedLambda target
+          ? MethodType.fromMethodDescriptorString(
+                  target.getImplMethodSignature(), step.getClass().getClassLoader())
+              .returnType()
+          : void.class;
     } catch (ReflectiveOperationException | TypeNotPresentException unknown) {
-      return false;
+      return void.class;
     }
   }
 }

@@ -15,6 +15,7 @@
 /// - What a handler throws to choose an outcome: `Verdict`, `GiveBack`, `Reject`, `RetryLater`
 /// - The outcome of an attempt, with its result, follow-ups or parts: `Ending`, `Outputs`, `Parts`,
 ///   `SplitOptions`
+/// - Failures and unfinished work that a handler has returned: `ReturnedValues`
 /// - The texts of errors, and plain data about them: `Throwables`, `Credentials`, `ErrorFacts`,
 ///   `StepFailure`
 /// - The checks that a program has asked for: `Strictness`, `TaskRules`

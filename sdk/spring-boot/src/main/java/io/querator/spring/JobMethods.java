@@ -8,6 +8,7 @@ import io.querator.client.task.TaskWorkerBuilder;
 import io.querator.client.work.BatchHandler;
 import io.querator.client.work.Failed;
 import io.querator.client.work.Item;
+import io.querator.client.work.ReturnedValues;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -170,9 +171,11 @@ final class JobMethods {
     claim("the failures of the " + task, method);
     Assert.isTrue(!batchWorkers.containsKey(task.queue()), LISTS_ONLY);
     setup.observations.addKind(task.kind() + ".on_failure");
+    Failed.Handler<Object> handler =
+        (failed, item) -> ReturnedValues.check(method.call(failed, item));
     return method.annotation().undoes()
-        ? worker.onFailureFinal(task, method::call)
-        : worker.onFailure(task, method::call);
+        ? worker.onFailureFinal(task, handler)
+        : worker.onFailure(task, handler);
   }
 
   @SuppressWarnings("unchecked") // The values reach the method by reflection, which checks them.

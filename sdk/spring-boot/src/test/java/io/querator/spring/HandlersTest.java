@@ -31,7 +31,9 @@ import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -120,6 +122,36 @@ final class HandlersTest {
 
       assertThat(String.join(" ", context.getBean(Shop.class).log)).isEqualTo(expected);
     });
+  }
+
+  static class Returning {
+    @OnJob(value = "charge", maxAttempts = 2)
+    Object charge(Charge charge) {
+      return charge.temporary() ? List.of(new IOException("timeout")) : new CompletableFuture<>();
+    }
+
+    @OnJobFailure
+    Stream<String> apologize(Failed<Charge> failed) {
+      return Stream.of("sorry");
+    }
+  }
+
+  @ParameterizedTest
+  @CsvSource({"true, RETRIED, java.io.IOException: timeout", "false, REJECTED, unfinished work"})
+  void completesNoJobWhoseMethodReturnsAFailureOrUnfinishedWork(
+      boolean temporary, Ending.Kind kind, String error) {
+    Applications.FAKED
+        .withUserConfiguration(Returning.class)
+        .run(context -> {
+          context.getBean(Jobs.class).enqueue(new Charge(temporary));
+
+          List<Ending> endings = context.getBean(FakeWorker.class).run();
+
+          assertThat(endings.getFirst().kind()).isEqualTo(kind);
+          assertThat(endings.getFirst().error()).contains(error);
+          assertThat(endings.getLast().kind()).isEqualTo(Ending.Kind.REJECTED);
+          assertThat(endings.getLast().error()).contains("unfinished work (java.util.stream.");
+        });
   }
 
   @Test
