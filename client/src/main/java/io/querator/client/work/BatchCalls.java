@@ -4,6 +4,7 @@ import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
 import java.util.List;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /// Decides which calls a batch needs, and which outcome each of its items gets. It does no I/O, so
@@ -51,13 +52,21 @@ final class BatchCalls {
   }
 
   /// Returns the next call, or null if the batch needs no more.
-  @Nullable BatchCall next() {
+  ///
+  /// @param mayStart is false for the items that are released instead
+  @Nullable BatchCall next(Predicate<Held> mayStart) {
     while (!pending.isEmpty() && timeouts < TIMEOUTS_MAX) {
       List<Held> open = new ArrayList<>(pending.pop());
+      for (Held held : open) {
+        if (held.outcome == null && !mayStart.test(held)) {
+          giveBack(held);
+        }
+      }
       open.removeIf(held -> held.outcome != null || held.isJobCancelled());
       if (!open.isEmpty()) {
         if (begun) {
-          // The marks, the time-out and the changed payloads of an earlier call must not reach this one.
+          // The marks, the time-out and the changed payloads of an earlier call must not reach this
+          // one.
           open.forEach(held -> held.item = held.item.again(held.sent.toByteArray()));
         }
         begun = true;
@@ -130,10 +139,17 @@ final class BatchCalls {
     }
   }
 
-  /// Replaces the outcome of an item that is lost or cancelled, and keeps it from further calls.
+  /// Replaces the outcome of an item that is lost, cancelled or given back, and keeps it from
+  /// further calls.
   static void leaveOut(Held held, Ending ending) {
     held.outcome = ending;
     dropFollowers(held);
+  }
+
+  /// Releases an item that may not start, and the later items of its group.
+  static void giveBack(Held held) {
+    held.dropped = true;
+    leaveOut(held, Ending.RELEASED);
   }
 
   /// The later items of the group must run after `held` does, whatever they have achieved so far.

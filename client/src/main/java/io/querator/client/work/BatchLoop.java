@@ -18,12 +18,12 @@ import org.jspecify.annotations.Nullable;
 /// The work of a turn grows with the number of batches, and not with the number of items.
 final class BatchLoop implements Holder {
   private final Mailbox mailbox;
-  private final Queues queues;
   private final WorkerSettings settings;
   private final Tally tally;
   private final BatchFilling filling;
   private final RunningBatches running;
   private final BatchRecovery recovery;
+  private final Holds holds;
 
   /// The batches that are not done, or whose handler has not returned.
   private final Set<LeasedBatch> batches = new LinkedHashSet<>();
@@ -51,12 +51,16 @@ final class BatchLoop implements Holder {
 
   BatchLoop(Mailbox mailbox, Queues queues, WorkerSettings settings, Tally tally) {
     this.mailbox = mailbox;
-    this.queues = queues;
     this.settings = settings;
     this.tally = tally;
     this.filling = new BatchFilling(mailbox, settings);
     this.running = new RunningBatches(mailbox, queues, settings, this);
     this.recovery = new BatchRecovery(mailbox);
+    this.holds = new Holds(mailbox);
+  }
+
+  Holds holds() {
+    return holds;
   }
 
   private int itemsMax() {
@@ -73,13 +77,14 @@ final class BatchLoop implements Holder {
   }
 
   @Override
-  public void take(String queue, QueueLeaseResponse answer, boolean wanted) {
-    List<Held> arrived = Held.allOf(answer, queues.of(queue), mailbox);
+  public void take(Polls.Order order, QueueLeaseResponse answer, boolean wanted) {
+    String queue = order.source().calls.queue();
+    List<Held> arrived = Held.allOf(order, answer, mailbox);
     for (int i = 0; i < arrived.size(); i++) {
       arrived.get(i).sent = answer.getItems(i).getBytes();
     }
     held += arrived.size();
-    if (!wanted || isolated != null) {
+    if (!wanted || isolated != null || arrived.stream().anyMatch(holds::cover)) {
       release(queue, arrived);
       return;
     }
@@ -186,6 +191,24 @@ final class BatchLoop implements Holder {
     running.proceed(batch);
   }
 
+  boolean mayStart(Held one) {
+    return mailbox.now() < one.leaseEndsAt && !holds.cover(one);
+  }
+
+  /// Records the holds that a call has asked for, and releases the waiting batches that they cover.
+  void beginHolds(List<Held> items) {
+    boolean begun = false;
+    for (Held one : items) {
+      begun |= one.outcome != null && holds.begin(one, one.outcome);
+    }
+    if (begun) {
+      batches.stream()
+          .filter(batch -> !batch.started && batch.items().stream().anyMatch(holds::cover))
+          .toList()
+          .forEach(this::end);
+    }
+  }
+
   /// Gives all items of a batch their endings. Those that have no outcome are released.
   void end(LeasedBatch batch) {
     if (batch.ended) {
@@ -230,6 +253,18 @@ final class BatchLoop implements Holder {
   }
 
   @Override
+  public void leaseRanOut(Held one) {
+    LeasedBatch batch = requireNonNull(one.batch);
+    if (!batch.started) {
+      end(batch);
+    } else if (one.handler != null || (one.outcome != null && !one.dropped)) {
+      lose(one);
+    } else {
+      BatchCalls.giveBack(one);
+    }
+  }
+
+  @Override
   public void lose(Held one) {
     if (!one.settled) {
       Log.lost(one.item);
@@ -246,6 +281,7 @@ final class BatchLoop implements Holder {
     }
     LeasedBatch batch = requireNonNull(one.batch);
     one.settled = true;
+    holds.settled(one);
     held--;
     returning -= batch.ended && !batch.started ? 1 : 0;
     uncounted += ending.kind() == Ending.Kind.RELEASED && (one.dropped || !batch.started) ? 1 : 0;

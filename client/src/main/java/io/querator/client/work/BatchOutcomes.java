@@ -70,11 +70,13 @@ final class BatchOutcomes {
 
   private void sendNext(Lane lane) {
     List<Held> items = nextRequest(lane.items);
+    if (items.isEmpty() || items.stream().allMatch(batches.holds()::postpone)) {
+      return;
+    }
     // A stopping worker must not lease the released items again through its own pending poll.
-    if (items.isEmpty()
-        || (items.get(0).decided().kind() == Ending.Kind.RELEASED
-            && polls.isExhausted()
-            && !polls.isQuiet())) {
+    if (items.get(0).decided().kind() == Ending.Kind.RELEASED
+        && polls.isExhausted()
+        && !polls.isQuiet()) {
       return;
     }
     Batch request = Batch.of(items, mailbox.now());

@@ -21,8 +21,6 @@ final class CancelChecks {
   private final Queues queues;
   private final Holder holder;
 
-  private record Partition(String queue, int index) {}
-
   CancelChecks(Mailbox mailbox, Queues queues, Holder holder) {
     this.mailbox = mailbox;
     this.queues = queues;
@@ -43,8 +41,7 @@ final class CancelChecks {
     for (Held held : holder.unsettled()) {
       if (held.ending == null && mailbox.due(held.checkAt) && !held.isJobCancelled()) {
         held.checkAt = nextAt(mailbox.now());
-        Partition partition = new Partition(held.item.queue(), held.item.partition());
-        due.computeIfAbsent(partition, absent -> new ArrayList<>()).add(held);
+        due.computeIfAbsent(Partition.of(held.item), absent -> new ArrayList<>()).add(held);
       }
     }
     due.values().forEach(this::check);

@@ -16,7 +16,7 @@ record Extensions(Mailbox mailbox, Queues queues, Holder holder) {
     List<Held> unsettled = holder.unsettled();
     for (Held held : unsettled) {
       if (held.ending == null && mailbox.due(held.leaseEndsAt)) {
-        holder.lose(held);
+        holder.leaseRanOut(held);
       } else if (mayExtend(held) && mailbox.due(held.extendAt)) {
         extend(unsettled, held);
       } else if (held.ending == null

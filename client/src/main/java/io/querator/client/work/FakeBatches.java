@@ -75,7 +75,8 @@ final class FakeBatches {
   /// Runs one batch of these payloads, and returns their outcomes in order.
   static <T> List<Ending> run(BatchHandler<T> handler, List<T> payloads) {
     Map<String, GivenPayload<T>> byId = new HashMap<>();
-    BatchRoute<T> route = new BatchRoute<>(item -> requireNonNull(byId.get(item.id())).forCall(), handler);
+    BatchRoute<T> route =
+        new BatchRoute<>(item -> requireNonNull(byId.get(item.id())).forCall(), handler);
     BatchCalls calls = new BatchCalls(Handlers.of(route), route);
     for (T payload : payloads) {
       Item<byte[]> item = FakeQueue.newItem(byId.size() + 1);
@@ -88,7 +89,7 @@ final class FakeBatches {
 
   /// @param starting is told about each item of a call before that call
   private static void run(BatchCalls calls, Consumer<Held> starting) {
-    for (BatchCall call = calls.next(); call != null; call = calls.next()) {
+    for (BatchCall call = calls.next(_ -> true); call != null; call = calls.next(_ -> true)) {
       call.items().forEach(starting);
       BatchCall.Result result = call.run(null, false);
       // A failed assertion in the handler must fail the test.

@@ -9,6 +9,7 @@ import io.querator.client.Limits;
 import io.querator.client.message.QueueLeaseItem;
 import io.querator.client.message.QueueLeaseResponse;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -62,6 +63,12 @@ final class Held {
   /// Whether the log already says that this item's handler holds up its group.
   boolean hasBlockedItsGroup;
 
+  /// The hold that the item's release carries, or null.
+  Holds.@Nullable Hold hold;
+
+  /// When the call began that has leased the item.
+  long askedAt;
+
   long startedAt;
   long leaseEndsAt;
   long extendAt;
@@ -84,8 +91,8 @@ final class Held {
   /// In a batch, what becomes the [#ending] when the batch ends. Null while the item is open.
   @Nullable Ending outcome;
 
-  /// In a batch, whether the item is released because an earlier item of its group is not
-  /// completed.
+  /// In a batch, whether the item is released because it may not start, or because an earlier item
+  /// of its group is not completed.
   boolean dropped;
 
   Held(Item<byte[]> item, Delivery delivery) {
@@ -94,7 +101,8 @@ final class Held {
   }
 
   /// Returns the items of a lease response that has just arrived.
-  static List<Held> allOf(QueueLeaseResponse answer, QueueCalls calls, Mailbox mailbox) {
+  static List<Held> allOf(Polls.Order order, QueueLeaseResponse answer, Mailbox mailbox) {
+    QueueCalls calls = order.source().calls;
     Delivery delivery = new Delivery(mailbox);
     StepBatcher.Lane steps = calls.steps().of(answer.getPartition());
     Runnable wakeLoop = () -> mailbox.post(() -> {});
@@ -117,11 +125,23 @@ final class Held {
         leaseLeft = leased.getLeaseLeft();
         leftNanos = nanos(leaseLeft);
       }
-      held.leased(mailbox.now(), leftNanos);
+      held.askedAt = order.begunAt();
+      held.leased(
+          mailbox.now(),
+          mayBeStale(leased, leftNanos, mailbox.now() - held.askedAt) ? 0 : leftNanos);
       held.checkAt = checkAt;
       all.add(held);
     }
     return all;
+  }
+
+  /// A response may have waited while this process was frozen, which `lease_left` cannot show. The
+  /// clock is asked only after a call that took longer than the lease, so a wrong clock costs one
+  /// release, after which the next call gets the item at once.
+  private static boolean mayBeStale(QueueLeaseItem leased, long leftNanos, long callNanos) {
+    return callNanos >= leftNanos
+        && leased.hasLeaseDeadline()
+        && Timestamps.instant(leased.getLeaseDeadline()).isBefore(Instant.now());
   }
 
   /// @param leaseLeft the remaining lease time from the response that has just arrived

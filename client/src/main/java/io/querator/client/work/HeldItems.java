@@ -23,6 +23,7 @@ final class HeldItems implements Holder {
   private final Followers followers = new Followers();
   private final RunningHandlers handlers;
   private final Tally tally;
+  private final Holds holds;
   private final Set<String> passedOver = new LinkedHashSet<>();
 
   /// Handlers that have not ended.
@@ -31,7 +32,7 @@ final class HeldItems implements Holder {
   /// The last item that a node has asked to be run alone.
   private @Nullable Held isolated;
 
-  /// Items that were released to make way for an isolated item, or because no slot became free.
+  /// Items that were released because they could not start, or to make way for an isolated item.
   private long displaced;
 
   HeldItems(Mailbox mailbox, Queues queues, WorkerSettings settings, Tally tally) {
@@ -42,6 +43,7 @@ final class HeldItems implements Holder {
         new Prefetch(mailbox, settings.polling().prefetch(), settings.patience().slotWait());
     this.handlers = new RunningHandlers(mailbox, settings);
     this.tally = tally;
+    this.holds = new Holds(mailbox);
   }
 
   @Override
@@ -59,6 +61,10 @@ final class HeldItems implements Holder {
 
   Prefetch prefetch() {
     return prefetch;
+  }
+
+  Holds holds() {
+    return holds;
   }
 
   Followers followers() {
@@ -97,13 +103,13 @@ final class HeldItems implements Holder {
   }
 
   @Override
-  public void take(String queue, QueueLeaseResponse answer, boolean wanted) {
+  public void take(Polls.Order order, QueueLeaseResponse answer, boolean wanted) {
     List<Held> taken = new ArrayList<>(answer.getItemsCount());
-    for (Held held : Held.allOf(answer, queues.of(queue), mailbox)) {
+    for (Held held : Held.allOf(order, answer, mailbox)) {
       items.add(held);
       if (!wanted) {
         held.ending = Ending.RELEASED;
-      } else if (isIsolating()) {
+      } else if (isIsolating() || holds.cover(held)) {
         held.prefetched = true;
         held.ending = Ending.RELEASED;
         displaced++;
@@ -148,12 +154,30 @@ final class HeldItems implements Holder {
     while (running < settings.concurrency() && !prefetch.isEmpty()) {
       Held held = prefetch.takeOldest();
       // While the item waited, it may have lost its lease or been cancelled.
-      if (!held.settled && held.ending == null && handlers.admit(held)) {
+      if (held.settled || held.ending != null) {
+        continue;
+      }
+      if (mailbox.due(held.leaseEndsAt)) {
+        giveBack(held);
+      } else if (handlers.admit(held)) {
         running++;
         held.overdueAt = mailbox.wakeAfter(settings.patience().overdueAfter());
         held.handler = mailbox.run(() -> handle(held));
       }
     }
+  }
+
+  /// Releases an item that has not started, and the later items of its group.
+  private void giveBack(Held held) {
+    if (held.leader != null) {
+      followers.dropBehind(held.leader);
+      return;
+    }
+    prefetch.remove(held);
+    held.prefetched = true;
+    held.ending = Ending.RELEASED;
+    displaced++;
+    followers.dropBehind(held);
   }
 
   /// Runs on the handler's thread, and returns the action with which the loop records the outcome.
@@ -202,6 +226,17 @@ final class HeldItems implements Holder {
     } else if (held.ending == null) {
       held.ending = held.isJobCancelled() ? Ending.RELEASED : ending;
       held.trace = trace;
+      if (holds.begin(held, held.ending)) {
+        giveBackCovered();
+      }
+    }
+  }
+
+  private void giveBackCovered() {
+    for (Held held : items) {
+      if (held.prefetched && held.ending == null && holds.cover(held)) {
+        giveBack(held);
+      }
     }
   }
 
@@ -284,6 +319,15 @@ final class HeldItems implements Holder {
   }
 
   @Override
+  public void leaseRanOut(Held held) {
+    if (held.prefetched) {
+      giveBack(held);
+    } else {
+      lose(held);
+    }
+  }
+
+  @Override
   public void lose(Held held) {
     if (held.leader != null) {
       followers.dropBehind(held.leader);
@@ -302,6 +346,7 @@ final class HeldItems implements Holder {
       return;
     }
     held.settled = true;
+    holds.settled(held);
     goOnBehind(held, ending);
     if (held.handler == null) {
       items.remove(held);

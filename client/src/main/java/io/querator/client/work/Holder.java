@@ -12,13 +12,17 @@ sealed interface Holder permits HeldItems, BatchLoop {
   int room();
 
   /// @param wanted true to pass the items to handlers, false to release them
-  void take(String queue, QueueLeaseResponse answer, boolean wanted);
+  void take(Polls.Order order, QueueLeaseResponse answer, boolean wanted);
 
   /// Starts handlers, and warns about, cancels or abandons those that are overdue.
   void turn(Polls polls);
 
   /// Acts on what an extension or a check has reported about an item.
   void leaseReported(Held held, QueueExtendedItem report);
+
+  /// Gives back an item whose lease has run out before it has started, and loses any other. A node
+  /// gives an item a new id when its lease expires, so the release cannot end a later lease.
+  void leaseRanOut(Held held);
 
   void lose(Held held);
 

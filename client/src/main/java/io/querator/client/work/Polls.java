@@ -281,7 +281,7 @@ final class Polls {
     failingUntil = 0;
     order.source().answered(order.clientId());
     deliveries += answer.getItemsCount() > 0 ? 1 : 0;
-    holder.take(order.source().calls.queue(), answer, !closed);
+    holder.take(order, answer, !closed);
   }
 
   void undelivered(Order order) {

@@ -87,6 +87,10 @@ final class Prefetch {
     return held;
   }
 
+  void remove(Held held) {
+    waiting.removeIf(one -> one.held().equals(held));
+  }
+
   /// Whether the oldest item has waited too long. All are then released, so that newer items do not
   /// overtake it.
   boolean isOverdue() {

@@ -3,6 +3,7 @@ package io.querator.client.work;
 import io.querator.client.GoDuration;
 import io.querator.client.Limits;
 import java.time.Duration;
+import org.jspecify.annotations.Nullable;
 
 /// The options of a `queue.release` call, as durations of the API. An empty text means none.
 record Release(String delay, String hold) {
@@ -14,8 +15,16 @@ record Release(String delay, String hold) {
     if (delay == null || ending.kind() != Ending.Kind.RELEASED) {
       return PLAIN;
     }
-    Duration hold = delay.compareTo(Limits.HOLD_MAX) < 0 ? delay : Limits.HOLD_MAX;
-    return new Release(
-        GoDuration.format(delay), item.attempt().holdsQueue() ? GoDuration.format(hold) : "");
+    Duration hold = holdOf(ending, item);
+    return new Release(GoDuration.format(delay), hold == null ? "" : GoDuration.format(hold));
+  }
+
+  /// Returns for how long this ending holds the item's partition, or null if it does not.
+  static @Nullable Duration holdOf(Ending ending, Item<?> item) {
+    Duration delay = ending.delay();
+    if (delay == null || ending.kind() != Ending.Kind.RELEASED || !item.attempt().holdsQueue()) {
+      return null;
+    }
+    return delay.compareTo(Limits.HOLD_MAX) < 0 ? delay : Limits.HOLD_MAX;
   }
 }

@@ -63,7 +63,7 @@ final class RunningBatches {
 
   /// Starts the next call of a batch, or ends the batch if it needs none.
   void proceed(LeasedBatch batch) {
-    BatchCall call = stopped ? null : batch.calls.next();
+    BatchCall call = stopped ? null : batch.calls.next(loop::mayStart);
     if (call == null) {
       loop.end(batch);
       return;
@@ -107,6 +107,7 @@ final class RunningBatches {
     }
     if (one.abandonFor == null) {
       one.batch.calls.ended(one.call, result);
+      loop.beginHolds(one.batch.items());
     } else if (one.abandonFor == Cancellation.MAX_RUNTIME) {
       one.batch.calls.timedOut(one.call, settings.patience().after(Cancellation.MAX_RUNTIME));
     }

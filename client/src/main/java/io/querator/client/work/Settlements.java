@@ -66,7 +66,9 @@ final class Settlements {
     Map<Lane, List<Held>> ready = new LinkedHashMap<>();
     for (Held held : heldItems.unsettled()) {
       Lane lane =
-          held.ending == null || held.delivery.isGathering(mailbox)
+          held.ending == null
+                  || held.delivery.isGathering(mailbox)
+                  || heldItems.holds().postpone(held)
               ? null
               : Lane.of(queues.of(held), held);
       if (lane != null && isOpen(lane)) {

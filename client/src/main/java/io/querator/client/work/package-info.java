@@ -81,7 +81,8 @@
 /// - Leases items: `Polls`, `Source`, `Prefetch`
 /// - Extends leases (heartbeats), and detects lost ones: `Extensions`
 /// - The items that the worker has leased, and their order within a group: `Held`, `Holder`,
-///   `HeldItems`, `Followers`, `Group`
+///   `HeldItems`, `Followers`, `Group`, `Partition`
+/// - Keeps leased items from starting after a handler has held their queue: `Holds`
 /// - Finds an item's handler: `Handler`, `Handlers`, `Middleware`
 /// - Runs handlers: `RunningHandlers`, `Exclusive`, `OnDemandExecutor`
 /// - Cancels handlers: `CancelChecks`, `Cancellation`, `Interrupts`, `StuckHandlers`

@@ -239,6 +239,53 @@ final class BatchesTest {
   }
 
   @Test
+  void givesBackAnItemThatArrivesWithoutALeaseAndTheRestOfItsGroup() throws Exception {
+    QueueLeaseResponse.Builder answer =
+        each(items("a", "b"), item -> item.setGroup("g")).toBuilder();
+    answer.getItemsBuilder(0).setLeaseLeft("0s");
+
+    startWith(worker(2, Duration.ZERO), answer.build());
+
+    assertThat(released()).containsExactly("a", "b");
+    assertThat(calls).isEmpty();
+  }
+
+  @Test
+  void givesBackABatchWhoseLeaseRunsOutWhileItFills() throws Exception {
+    startWith(worker(10, LONG_WAIT), SteppedNode.items("20ms", "a", "b"));
+
+    assertThat(released()).containsExactly("a", "b");
+    assertThat(calls).isEmpty();
+  }
+
+  @Test
+  void callsNoFurtherHalfAfterAHold() throws Exception {
+    startWith(worker(2, Duration.ZERO), items("hold", "error"));
+
+    assertThat(node.take(Call.QUEUE_RELEASE).succeed().getHold()).isEqualTo("1h0m0s");
+    assertThat(released()).containsExactly("error");
+    assertThat(calls).hasSize(2);
+  }
+
+  @Test
+  void releasesAFillingBatchAndTheItemsOfACallInFlightAfterAHold() throws Exception {
+    startWith(worker(2, LONG_WAIT).concurrency(3), items("wait", "hold"));
+    node.take(Call.QUEUE_LEASE).answer(items("a"));
+    var inFlight = node.take(Call.QUEUE_LEASE);
+    gate.release();
+    completed();
+
+    var hold = node.take(Call.QUEUE_RELEASE);
+    assertThat(node.untaken()).isEmpty();
+    assertThat(hold.succeed().getIdsList()).containsExactly("hold");
+    assertThat(released()).containsExactly("a");
+    inFlight.answer(items("b"));
+
+    assertThat(released()).containsExactly("b");
+    assertThat(calls).hasSize(1);
+  }
+
+  @Test
   void cancelsOnlyTheItemWhoseLeaseIsLost() throws Exception {
     Worker worker = startWith(worker(2, Duration.ZERO).maxItems(2), items("wait", "lost"));
     List<Item<String>> call = calls.take();

@@ -73,6 +73,10 @@ final class WorkerTest {
       case "error" -> throw new StackOverflowError("deep");
       case "reject" -> throw new Reject("never");
       case "back" -> throw new GiveBack(Duration.ofMinutes(1));
+      case "hold" -> {
+        gate.acquire();
+        throw GiveBack.holding(Duration.ofMinutes(1));
+      }
       default -> {}
     }
   }
@@ -151,6 +155,87 @@ final class WorkerTest {
     worker.stop();
     assertThat(worker.await()).isEqualTo(new Summary(0, 0, 0, 0, 1));
     assertThat(begun.availablePermits()).isLessThan(2);
+  }
+
+  @Test
+  void givesBackAnItemThatArrivesWithoutALeaseAndTheRestOfItsGroup() throws Exception {
+    Worker worker = start(worker());
+    QueueLeaseResponse.Builder answer = grouped(items("1h", "a", "b")).toBuilder();
+    answer.getItemsBuilder(0).setLeaseLeft("0s");
+
+    node.take(Call.QUEUE_LEASE).answer(answer.build());
+
+    assertThat(node.take(Call.QUEUE_RELEASE).succeed().getIdsList()).containsExactly("a", "b");
+    worker.stop();
+    assertThat(worker.await()).isEqualTo(Summary.NONE);
+    assertThat(begun.availablePermits()).isZero();
+  }
+
+  @Test
+  void givesBackAnItemWhoseLeaseRunsOutWhileItWaitsForASlot() throws Exception {
+    Worker.Builder builder = worker().concurrency(1);
+    builder.slotWait = Duration.ofHours(1);
+    start(builder);
+    QueueLeaseResponse.Builder answer = items("1h", "wait", "a").toBuilder();
+    answer.getItemsBuilder(1).setLeaseLeft("20ms");
+
+    node.take(Call.QUEUE_LEASE).answer(answer.build());
+
+    assertThat(node.take(Call.QUEUE_RELEASE).succeed().getIdsList()).containsExactly("a");
+  }
+
+  @Test
+  void trustsItsClockOnlyAfterACallThatTookLongerThanTheLease() throws Exception {
+    start(worker());
+    var poll = node.take(Call.QUEUE_LEASE);
+    QueueLeaseResponse.Builder answer = items("1h", "a", "b").toBuilder();
+    answer.getItemsBuilderList().forEach(item -> item.getLeaseDeadlineBuilder().setSeconds(1));
+    answer.getItemsBuilder(0).setLeaseLeft("100ms");
+    await().during(Duration.ofMillis(150)).until(() -> node.untaken().isEmpty());
+
+    poll.answer(answer.build());
+
+    assertThat(node.take(Call.QUEUE_RELEASE).succeed().getIdsList()).containsExactly("a");
+    assertThat(node.take(Call.QUEUE_COMPLETE).succeed().getIdsList()).containsExactly("b");
+  }
+
+  @Test
+  void releasesTheWaitingItemsOfAPartitionOnceTheNodeKnowsOfItsHold() throws Exception {
+    Worker.Builder builder = worker().concurrency(1);
+    builder.slotWait = Duration.ofHours(1);
+    start(builder);
+    QueueLeaseResponse.Builder answer = items("1h", "hold", "a", "g1", "g2").toBuilder();
+    answer.getItemsBuilderList().subList(2, 4).forEach(item -> item.setGroup("g"));
+    node.take(Call.QUEUE_LEASE).answer(answer.build());
+    gate.release();
+
+    var hold = node.take(Call.QUEUE_RELEASE);
+    assertThat(node.untaken()).isEmpty();
+    assertThat(hold.succeed().getHold()).isEqualTo("1m0s");
+
+    assertThat(node.take(Call.QUEUE_RELEASE).succeed().getIdsList())
+        .containsExactly("a", "g1", "g2");
+    assertThat(begun.availablePermits()).isOne();
+  }
+
+  @ParameterizedTest
+  @ValueSource(ints = {2, 7})
+  void appliesAHoldToACallInFlightButNotToOtherPartitionsOrLaterCalls(int partition)
+      throws Exception {
+    start(worker().concurrency(3));
+    node.take(Call.QUEUE_LEASE).answer(items("1h", "hold"));
+    var inFlight = node.take(Call.QUEUE_LEASE);
+    gate.release();
+    node.take(Call.QUEUE_RELEASE).succeed();
+    await().until(() -> workers.getLast().summary().released() == 1);
+
+    inFlight.answer(items("1h", "a").toBuilder().setPartition(partition).build());
+
+    if (partition == 2) {
+      assertThat(node.take(Call.QUEUE_RELEASE).succeed().getIdsList()).containsExactly("a");
+      node.take(Call.QUEUE_LEASE).answer(items("1h", "a"));
+    }
+    assertThat(node.take(Call.QUEUE_COMPLETE).succeed().getIdsList()).containsExactly("a");
   }
 
   @Test
