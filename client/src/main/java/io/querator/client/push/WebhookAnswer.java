@@ -1,6 +1,7 @@
 package io.querator.client.push;
 
 import io.querator.client.http.Response;
+import io.querator.client.work.RetryAfter;
 import java.time.Duration;
 import java.time.Instant;
 import org.jspecify.annotations.Nullable;
@@ -32,8 +33,12 @@ public record WebhookAnswer(int status, String body, @Nullable Duration retryAft
             ? ResponseText.of(response)
             : "redirects are not followed, and this one leads to "
                 + location.replaceFirst("\\?.*", "?...");
-    boolean busy = meaning(response.status()) == Meaning.BUSY;
-    return new WebhookAnswer(response.status(), body, busy ? RetryAfter.of(response, now) : null);
+    Duration retryAfter =
+        meaning(response.status()) == Meaning.BUSY
+            ? RetryAfter.parse(response.header("retry-after"), response.header("date"), now)
+                .orElse(null)
+            : null;
+    return new WebhookAnswer(response.status(), body, retryAfter);
   }
 
   public Meaning meaning() {

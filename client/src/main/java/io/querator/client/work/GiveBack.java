@@ -1,5 +1,6 @@
 package io.querator.client.work;
 
+import io.querator.client.Limits;
 import java.time.Duration;
 
 /// Thrown by a handler to release its item, so that any worker can lease it. The attempt does not
@@ -25,12 +26,14 @@ public final class GiveBack extends Verdict {
   }
 
   /// Like [#GiveBack(Duration)], but the item's partition also delivers nothing to any worker for
-  /// that time, up to an hour. Use it when a service answers 429 with `Retry-After`.
+  /// that time, from a second to an hour. Use it with [RetryAfter] when a service answers 429. The
+  /// worker also releases the items of that partition that it has not started.
   ///
   /// The hold ends early if the partition moves to another node, or if its owner restarts. If a
   /// node is older than 0.8.0, the worker logs a warning, and releases the item without the hold.
   public static GiveBack holding(Duration delay) {
-    return new GiveBack(delay, true);
+    boolean tooShort = !delay.isNegative() && delay.compareTo(Limits.HOLD_MIN) < 0;
+    return new GiveBack(tooShort ? Limits.HOLD_MIN : delay, true);
   }
 
   /// Whether this was created by [#holding].

@@ -20,7 +20,7 @@
 ///   `StepFailure`
 /// - The checks that a program has asked for: `Strictness`, `TaskRules`
 /// - Logs, spans and metrics: `Log`, `Telemetry`, `TraceHeaders`
-/// - Times and ranges: `Timestamps`, `Ranges`
+/// - Times and ranges: `Timestamps`, `Ranges`, `RetryAfter`
 ///
 /// # Transport
 ///

@@ -14,6 +14,7 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.CompletableFuture;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
@@ -192,29 +193,39 @@ final class FakeEventsTest {
   }
 
   @ParameterizedTest
-  @ValueSource(booleans = {false, true})
-  void holdsTheQueueForAtMostAnHour(boolean inStep) {
+  @ValueSource(strings = {"handler", "step", "step with attempts", "inner step", "thread", "loop"})
+  void holdsTheQueueForAtMostAnHour(String place) {
     tasks.enqueueAll(EVENT, List.of(new Event(1), new Event(2)));
-    Worker worker =
-        tasks
-            .worker()
-            .handleVoid(
-                EVENT,
-                item -> {
-                  Item.Action call =
-                      () -> {
-                        seen.add(item.payload().number());
-                        if (seen.size() == 1) {
-                          throw GiveBack.holding(Duration.ofHours(2));
-                        }
-                      };
-                  if (inStep) {
-                    item.once("call", StepOptions.attempts(3), call);
-                  } else {
-                    call.run();
-                  }
-                })
-            .build();
+    StepOptions attempts = StepOptions.attempts(3);
+    Handler<Event> handler =
+        item -> {
+          Item.Action call =
+              () -> {
+                seen.add(item.payload().number());
+                if (seen.size() == 1) {
+                  throw GiveBack.holding(Duration.ofHours(2));
+                }
+              };
+          switch (place) {
+            case "handler" -> call.run();
+            case "step" -> item.once("call", call);
+            case "step with attempts" -> item.once("call", attempts, call);
+            case "inner step" -> item.once("outer", attempts, () -> item.once("call", call));
+            case "thread" ->
+                CompletableFuture.runAsync(() -> item.onceUnchecked("call", attempts, call)).join();
+            default ->
+                item.loop(
+                    "rounds",
+                    Integer.class,
+                    0,
+                    Integer.class,
+                    (round, state) -> {
+                      round.once("call", attempts, call);
+                      return Loop.done(state);
+                    });
+          }
+        };
+    Worker worker = tasks.worker().handleVoid(EVENT.maxAttempts(1), handler).build();
 
     node.runFor(Duration.ofMinutes(59), worker);
     assertThat(seen).containsExactly(1);

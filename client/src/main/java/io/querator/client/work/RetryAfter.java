@@ -1,7 +1,8 @@
-package io.querator.client.push;
+package io.querator.client.work;
+
+import static java.util.Objects.requireNonNullElse;
 
 import io.querator.client.Limits;
-import io.querator.client.http.Response;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.ZoneOffset;
@@ -16,8 +17,17 @@ import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /// Reads the header `Retry-After`. Besides the forms of RFC 9110 section 10.2.3, servers send
-/// fractions, Unix times and ISO 8601 dates, and a proxy may add the header a second time.
-final class RetryAfter {
+/// fractions, Unix times and ISO 8601 dates, and a proxy may add the header a second time. Every
+/// delay that it reads is from one second to a year.
+///
+/// ```java
+/// if (response.statusCode() == 429) {
+///   throw GiveBack.holding(RetryAfter.of(response.headers().firstValue("Retry-After").orElse(null)));
+/// }
+/// ```
+public final class RetryAfter {
+  private static final Duration DEFAULT = Duration.ofMinutes(1);
+
   private static final Pattern NUMBER = Pattern.compile("(\\d+(?:\\.\\d+)?) ?(?:s|seconds?)?");
 
   /// Separates repeated values. The comma in a date follows the name of a day instead.
@@ -41,17 +51,34 @@ final class RetryAfter {
     return DateTimeFormatter.ofPattern(pattern, Locale.US).withZone(ZoneOffset.UTC);
   }
 
-  /// Returns a delay from one second to a year, or null if the header is absent or unreadable.
+  /// Returns the delay, or one minute if the value is null or unreadable.
+  public static Duration of(@Nullable String value) {
+    return of(value, DEFAULT);
+  }
+
+  /// Returns the delay, or `fallback` if the value is null or unreadable.
+  public static Duration of(@Nullable String value, Duration fallback) {
+    return of(value, fallback, null);
+  }
+
+  /// Like [#of(String, Duration)], but compares a point in time with the server's own clock.
   ///
-  /// @param now is used unless the header `Date` shows the server's own clock
-  static @Nullable Duration of(Response response, Instant now) {
-    long serverNow = date(response.header("date")).orElse(now).getEpochSecond();
+  /// @param date the response's header `Date`, or null
+  public static Duration of(@Nullable String value, Duration fallback, @Nullable String date) {
+    return parse(value, date, Instant.now()).orElse(fallback);
+  }
+
+  /// Returns the delay, or empty if the value is null or unreadable.
+  ///
+  /// @param now is used unless `date` shows the server's own clock
+  public static Optional<Duration> parse(
+      @Nullable String value, @Nullable String date, Instant now) {
+    long serverNow = date(requireNonNullElse(date, "").strip()).orElse(now).getEpochSecond();
     return SEPARATOR
-        .splitAsStream(response.header("retry-after"))
-        .flatMap(value -> seconds(value, serverNow).stream())
+        .splitAsStream(requireNonNullElse(value, "").strip())
+        .flatMap(one -> seconds(one, serverNow).stream())
         .max(Comparator.naturalOrder())
-        .map(seconds -> Duration.ofSeconds(Math.clamp(seconds, 1, Limits.DELAY_MAX.toSeconds())))
-        .orElse(null);
+        .map(seconds -> Duration.ofSeconds(Math.clamp(seconds, 1, Limits.DELAY_MAX.toSeconds())));
   }
 
   private static Optional<Long> seconds(String value, long nowSeconds) {
