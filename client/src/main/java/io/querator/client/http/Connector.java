@@ -22,7 +22,7 @@ import javax.net.ssl.SSLSocket;
 import javax.net.ssl.SSLSocketFactory;
 import org.jspecify.annotations.Nullable;
 
-/// Opens connections: resolves the host, tries each of its addresses, and sets up TLS.
+/// Opens connections: resolves the host, races its addresses, and sets up TLS.
 ///
 /// @param timeout for each address, and for each step of the TLS handshake
 /// @param tls null for the default of the JVM
@@ -94,19 +94,21 @@ record Connector(
 
   private SocketChannel connect(Origin origin, Resolver names, Exchange exchange)
       throws IOException, InterruptedException, TimeoutException {
-    IOException first = null;
-    for (InetAddress address : resolve(origin, names, exchange)) {
-      try {
-        InetSocketAddress target = new InetSocketAddress(address, origin.port());
-        SocketChannel channel = ConnectRace.connect(target, timeoutMillis(), exchange);
-        exchange.onAbort(() -> Connection.close(channel));
-        return channel;
-      } catch (IOException e) {
-        exchange.throwIfEnded();
-        first = first == null ? e : first;
-      }
+    List<InetSocketAddress> addresses =
+        resolve(origin, names, exchange).stream()
+            .map(address -> new InetSocketAddress(address, origin.port()))
+            .toList();
+    if (addresses.isEmpty()) {
+      throw cannotConnect("the host name " + origin.host() + " has no address", null);
     }
-    throw cannotConnect(first == null ? null : first.getMessage(), first);
+    try {
+      SocketChannel channel = ConnectRace.connect(addresses, timeoutMillis(), exchange);
+      exchange.onAbort(() -> Connection.close(channel));
+      return channel;
+    } catch (IOException e) {
+      exchange.throwIfEnded();
+      throw cannotConnect(e.getMessage(), e);
+    }
   }
 
   /// Resolves on another thread, because a lookup can be neither interrupted nor given a timeout.

@@ -13,6 +13,7 @@ import java.net.SocketTimeoutException;
 import java.net.StandardSocketOptions;
 import java.time.Duration;
 import java.util.Collections;
+import java.util.List;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CancellationException;
 import java.util.concurrent.CompletableFuture;
@@ -77,6 +78,27 @@ final class ConnectRaceTest {
   }
 
   @Test
+  void triesTheNextAddressWhileTheFirstIsSilent() throws Exception {
+    InetAddress second = InetAddress.getByName("127.0.0.2");
+    healthy.bind(new InetSocketAddress(second, lost.getLocalPort()));
+
+    open(lost.getInetAddress(), second).close();
+
+    healthy.accept().close();
+  }
+
+  @Test
+  void aRefusalAtOneAddressDoesNotEndTheRace() throws Exception {
+    InetAddress second = InetAddress.getByName("127.0.0.2");
+    healthy.bind(new InetSocketAddress(second, lost.getLocalPort()));
+    lost.close();
+
+    open(lost.getInetAddress(), second).close();
+
+    healthy.accept().close();
+  }
+
+  @Test
   void theTimeoutIsForAllAttemptsTogether() {
     assertThatThrownBy(() -> open(Duration.ofMillis(1200), exchange))
         .isInstanceOf(ConnectException.class)
@@ -113,6 +135,11 @@ final class ConnectRaceTest {
   private Connection open(Duration timeout, Exchange within) throws Exception {
     Origin origin = new Origin(false, "127.0.0.1", lost.getLocalPort());
     return new Connector(timeout, null, Resolver.SYSTEM, null).open(origin, within);
+  }
+
+  private Connection open(InetAddress... addresses) throws Exception {
+    Origin origin = new Origin(false, "node.test", lost.getLocalPort());
+    return new Connector(LONG, null, _ -> List.of(addresses), null).open(origin, exchange);
   }
 
   private static void listen(ServerSocket listener, int port, int backlog) throws IOException {
