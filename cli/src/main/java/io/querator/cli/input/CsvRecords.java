@@ -154,7 +154,7 @@ final class CsvRecords implements Records {
     if (firstTotalLine == 0 && row.looksLikeTotal()) {
       firstTotalLine = row.line();
     }
-    int filled = row.filled();
+    int filled = (int) row.contents().count();
     sparseLastLine = rowsAbove > 1 && filled <= filledMin / 2 ? row.line() : 0;
     filledMin = Math.min(filledMin, filled);
   }

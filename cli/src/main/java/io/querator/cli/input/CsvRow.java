@@ -6,6 +6,7 @@ import de.siegmar.fastcsv.reader.FieldMismatchStrategy;
 import java.io.Reader;
 import java.util.List;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 
 /// A row of a CSV file.
 ///
@@ -18,6 +19,9 @@ record CsvRow(long line, List<String> cells) {
 
   private static final Pattern TOTAL =
       Pattern.compile("(?i)(grand |sub-?)?(totals?|totale|totaal|sum|summe|gesamt) ?:?");
+
+  /// The hyphen, the en dash, the em dash and the minus sign.
+  private static final String DASHES = "-–—−";
 
   CsvRow(CsvRecord record) {
     this(record.getStartingLineNumber(), record.getFields());
@@ -40,6 +44,15 @@ record CsvRow(long line, List<String> cells) {
     return (int) cells.stream().filter(cell -> !cell.isBlank()).count();
   }
 
+  /// The cells that have content. Spreadsheets show an empty cell as blank or as a dash.
+  Stream<String> contents() {
+    return cells.stream().map(String::strip).filter(cell -> !isDashes(cell));
+  }
+
+  private static boolean isDashes(String cell) {
+    return cell.chars().allMatch(c -> DASHES.indexOf(c) >= 0);
+  }
+
   /// The number of cells, without the blank ones at the end.
   int width() {
     int width = cells.size();
@@ -56,7 +69,6 @@ record CsvRow(long line, List<String> cells) {
 
   /// Whether the row starts with a label such as "Total".
   boolean looksLikeTotal() {
-    String label = cells.stream().filter(cell -> !cell.isBlank()).findFirst().orElse("");
-    return TOTAL.matcher(label.strip()).matches();
+    return TOTAL.matcher(contents().findFirst().orElse("")).matches();
   }
 }

@@ -30,7 +30,7 @@ public final class InputOptions {
     JSON
   }
 
-  private static final Pattern JSON_NAME = Pattern.compile("\\.(json|jsonl|ndjson)$");
+  private static final String UNCHECKED_LINES = "; to send any text, use --format lines";
 
   private static final Pattern COLUMN_NAMES =
       Pattern.compile(
@@ -97,6 +97,11 @@ public final class InputOptions {
     try {
       Format chosen =
           isCsv ? Format.CSV : format != null ? format : detect(source, name, request.columns());
+      boolean isJsonLines =
+          JsonLines.hasExtension(name) || (name.endsWith(".json") && chosen == Format.LINES);
+      if (isJsonLines && !isAnyGiven()) {
+        source = source.asJsonLines(request.columns().isEmpty() ? UNCHECKED_LINES : "");
+      }
       return new Opened(
           switch (chosen) {
             case LINES -> new LineRecords(source);
@@ -131,7 +136,10 @@ public final class InputOptions {
     }
     if (!columns.isEmpty()) {
       boolean isJson =
-          isArray || first.stripLeading().startsWith("{") || JSON_NAME.matcher(name).find();
+          isArray
+              || first.stripLeading().startsWith("{")
+              || name.endsWith(".json")
+              || JsonLines.hasExtension(name);
       return isJson ? Format.JSON : Format.CSV;
     }
     if (name.endsWith(".json")) {

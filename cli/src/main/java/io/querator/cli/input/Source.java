@@ -13,6 +13,12 @@ record Source(String name, Lookahead text, int recordChars, Consumer<String> not
     return new UsageException(name + ", line " + line + ": " + problem);
   }
 
+  /// The same input, which fails at a line that is not JSON.
+  Source asJsonLines(String advice) {
+    Lookahead checked = new Lookahead(new JsonLines(text, name, advice), recordChars);
+    return new Source(name, checked, recordChars, notes);
+  }
+
   void note(String text) {
     notes.accept(name + ": " + text);
   }

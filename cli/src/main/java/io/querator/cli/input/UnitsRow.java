@@ -30,14 +30,14 @@ final class UnitsRow {
     this.columns = columns;
   }
 
-  /// Returns empty if a cell of `row` is neither blank nor a unit.
+  /// Returns empty if a cell of `row` has other content than a unit, or if none has a unit.
   static Optional<UnitsRow> of(CsvRow row) {
     List<Integer> columns =
         IntStream.range(0, row.cells().size())
             .filter(column -> UNIT.matcher(row.cells().get(column).strip()).matches())
             .boxed()
             .toList();
-    return columns.size() == row.filled()
+    return !columns.isEmpty() && columns.size() == row.contents().count()
         ? Optional.of(new UnitsRow(row.line(), columns))
         : Optional.empty();
   }

@@ -4,6 +4,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static java.util.Objects.requireNonNullElse;
 
 import io.querator.cli.connection.NodeCommand;
+import io.querator.cli.input.JsonLines;
 import io.querator.cli.shell.ExitStatus;
 import io.querator.cli.shell.Input;
 import io.querator.cli.shell.Json;
@@ -11,6 +12,7 @@ import io.querator.cli.shell.Shell;
 import io.querator.cli.shell.Words;
 import io.querator.cli.text.UsageException;
 import java.io.IOException;
+import java.io.Reader;
 import java.nio.file.Path;
 import java.util.concurrent.atomic.AtomicLong;
 import picocli.CommandLine.Command;
@@ -57,10 +59,7 @@ public final class ImportCommand extends NodeCommand {
       throw new UsageException("name a file, or pipe the items in");
     }
     Input input = new Input(shell, file);
-    Batches.Source items =
-        taker ->
-            ItemJson.read(
-                input.reader(requireNonNullElse(intake.charset, UTF_8)), input.name(), taker);
+    Batches.Source items = taker -> ItemJson.read(text(input), input.name(), taker);
     if (dryRun) {
       AtomicLong count = new AtomicLong();
       items.giveTo(_ -> count.incrementAndGet());
@@ -77,5 +76,12 @@ public final class ImportCommand extends NodeCommand {
       batches.report(output());
     }
     return ExitStatus.OK;
+  }
+
+  private Reader text(Input input) throws IOException {
+    Reader text = input.reader(requireNonNullElse(intake.charset, UTF_8));
+    return JsonLines.hasExtension(input.name())
+        ? new JsonLines(text, input.name(), "; if values span lines, give it the extension .json")
+        : text;
   }
 }

@@ -152,12 +152,12 @@ public final class TextReader extends Reader {
   private char checked(char c) {
     if (c == 0) {
       throw new UsageException(
-          "%s, line %d: text cannot contain the character NUL (0x00). Remove it, save a spreadsheet as CSV, or send a binary file as one item with produce --whole"
+          "%s, line %d: text cannot contain the character NUL (0x00). Remove it, decompress a compressed file, save a spreadsheet as CSV, or send a binary file as one item with produce --whole"
               .formatted(name, line));
     }
     if (c == BROKEN && !Character.isHighSurrogate(before)) {
       throw new UsageException(
-          "%s, line %d: this is not text in %s; save it as UTF-8, or give produce and import its encoding, such as --charset windows-1252"
+          "%s, line %d: this is not text in %s; save it as UTF-8, or give produce and import its encoding, such as --charset windows-1252. If the file is compressed, decompress it first"
               .formatted(name, line, charset));
     }
     return c;

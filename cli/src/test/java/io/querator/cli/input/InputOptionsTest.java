@@ -9,6 +9,7 @@ import io.querator.cli.shell.Input;
 import io.querator.cli.shell.Shell;
 import io.querator.cli.text.UsageException;
 import java.io.ByteArrayInputStream;
+import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.nio.file.Files;
@@ -18,6 +19,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.zip.GZIPOutputStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -201,6 +203,68 @@ final class InputOptionsTest {
         .hasMessageStartingWith("stdin, " + message);
   }
 
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = '|',
+      quoteCharacter = '`',
+      textBlock =
+          """
+          a.jsonl  | {'a': 1}¶{'a': ¶{'a': 3}¶   | 2
+          a.ndjson | {'a': 1}¶¶ ¶{'a': 'cut      | 4
+          A.JSONL  | {'a': 1¶{'a': 2}¶           | 1
+          a.NdJson | {'a': 1}¶{'a': 2}{'a': 3}   | 2
+          a.jsonl  | {'a': 1}¶{'a': 2},¶         | 2
+          a.jsonl  | {'a': 1}¶{'a': NaN}¶        | 2
+          a.jsonl  | {'a': 1}¶'cut¶{'a': 3}¶     | 2
+          a.jsonl  | {'a': 1}¶Traceback¶         | 2
+          a.jsonl  | [{'a': 1},¶{'a': 2}]¶       | 1
+          a.jsonl  | sep=;¶a;b¶1;2               | 1
+          """)
+  void refusesAJsonLinesFileWithALineThatIsNotJson(String name, String text, int line) {
+    byte[] bytes = ("\uFEFF" + expand(text).replace("\n", "\r\n")).getBytes(UTF_8);
+
+    for (Set<String> columns : List.of(Set.<String>of(), Set.of("a"))) {
+      assertThatThrownBy(() -> read(name, bytes, columns))
+          .isInstanceOf(UsageException.class)
+          .hasMessageContaining(name + ", line " + line + ": this is not JSON");
+    }
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"a.jsonl", "a.json"})
+  void findsACutLineAtTheEndOfALargeFile(String name) {
+    assertThatThrownBy(() -> payloads(name, "{'a': 1}¶".repeat(50_000) + "{'a"))
+        .hasMessageContainingAll("line 50001: this is not JSON", "--format lines");
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"UTF-8", "UTF-16LE"})
+  void passesOnJsonLinesAsTheyAre(String charset) throws IOException {
+    List<String> lines =
+        List.of(expand(" {'a': 1.10, 'a': 'Zoë'}"), "[1, 2]", expand("'a'"), "9".repeat(2000));
+    String text = "\uFEFF\r\n" + String.join("\r\n \r\n", lines);
+
+    assertThat(payloads("a.jsonl", text.getBytes(charset))).isEqualTo(lines);
+  }
+
+  @Test
+  void anExplicitFormatOverridesTheExtensionOfJsonLines() throws IOException {
+    assertThat(payloads("a.jsonl", "[1,¶2]", "--format=lines")).containsExactly("[1,", "2]");
+    assertThat(payloads("a.jsonl", "[1,¶2]", "--format=json")).containsExactly("1", "2");
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"a.jsonl.gz", "a.jsonl"})
+  void refusesACompressedFile(String name) throws IOException {
+    ByteArrayOutputStream bytes = new ByteArrayOutputStream();
+    try (OutputStream gzip = new GZIPOutputStream(bytes)) {
+      gzip.write("{}\n".getBytes(UTF_8));
+    }
+
+    assertThatThrownBy(() -> payloads(name, bytes.toByteArray()))
+        .hasMessageContainingAll("line 1", "decompress");
+  }
+
   @Test
   void stopsAtAJsonValueThatIsTooLargeForAnItem() {
     String text = "{'rows': [" + "1,".repeat(RECORD_CHARS) + "1]}";
@@ -236,6 +300,8 @@ final class InputOptionsTest {
       value = {
         "Total,,1247.00,, | true",
         ",,1247.00,, | true",
+        "-,-,1247.00,-,- | true",
+        "-,Total,1247.00,EUR,- | true",
         "Razem,,1247.00,, | true",
         "Subtotal:,2,1247.00,EUR,¶3,Al,1.00,EUR,paid | true",
         "3,Total,1.00,EUR, | false",
@@ -257,6 +323,9 @@ final class InputOptionsTest {
         ",,(EUR),kg¶1,Zoë,-12.00,3 | true",
         ",, % ,[km/h]¶1,Zoë,,¶2,Bob,12,3 | true",
         ",,in €,m²¶1,Zoë,n/a,3 | true",
+        ",-,$,¶1,Zoë,12.00,3 | true",
+        "–, — ,$,--¶1,Zoë,12.00,3 | true",
+        "-,-,-,-¶1,Zoë,12.00,3 | false",
         "1,Zoë,$,kg¶2,Bob,12.00,3 | false",
         ",,n/a,-¶1,Zoë,12.00,3 | false",
         ",,(none),¶1,Zoë,12.00,3 | false",

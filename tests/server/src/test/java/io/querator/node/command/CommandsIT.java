@@ -374,12 +374,25 @@ final class CommandsIT {
     assertThat(user.ok("queues ls removed").out()).isEmpty();
   }
 
+  @ParameterizedTest
+  @ValueSource(strings = {"produce cut --file", "import cut"})
+  void sendsNothingFromAJsonLinesFileWithACutLine(String command) throws IOException {
+    String good = "{\"utf8\": \"a\"}\n";
+    Path file =
+        Files.writeString(home.resolve("cut.jsonl"), good.repeat(2500) + "{\"utf8\":\n" + good);
+    user.ok("queues put cut");
+
+    assertThat(user.run(command, file.toString()).with(2).err())
+        .contains("cut.jsonl, line 2501: this is not JSON");
+    assertThat(user.items("cut", "utf8")).isEmpty();
+  }
+
   @Test
   void producesLinesInOrderAndOnceUnderAKey() {
     user.ok("queues create lines");
 
-    user.pipe(lines(2500), "produce lines --idempotency-key k").with(0);
-    Ended again = user.pipe(lines(2500), "produce lines - --idempotency-key k -o json");
+    user.pipe(lines(2500), "produce lines --idempotency-key заказ-17").with(0);
+    Ended again = user.pipe(lines(2500), "produce lines - --idempotency-key заказ-17 -o json");
 
     assertThat(again.each("repeated")).containsExactly("2500");
     assertThat(user.items("lines", "utf8")).isEqualTo(numbers(2500));
