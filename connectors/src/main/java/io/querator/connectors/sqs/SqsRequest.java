@@ -20,14 +20,12 @@ public interface SqsRequest {
   /// The query string as it was sent, without the `?`, or an empty string.
   String query();
 
-  /// Returns all values of a header. The case of `name` does not matter.
-  List<String> headers(String name);
+  /// Returns the first value of a header as text, or null if the request has none. The case of
+  /// `name` does not matter.
+  @Nullable String header(String name);
 
-  /// Returns the first value of a header, or null if the request has none.
-  default @Nullable String header(String name) {
-    List<String> values = headers(name);
-    return values.isEmpty() ? null : values.getFirst();
-  }
+  /// Returns all values of a header as a signature covers them, with one character for each byte.
+  List<String> rawHeaders(String name);
 
   /// Whether the connection uses TLS.
   boolean isEncrypted();

@@ -81,13 +81,14 @@ record IncomingEvent(Map<String, String> attributes, byte[] data, Set<String> fo
   }
 
   /// Removes quoting and percent-encoding, as section 3.1.3.2 of the HTTP binding requires.
+  /// Characters that the sender did not percent-encode stay as they are.
   private static String decoded(String value) {
     boolean quoted = value.length() > 1 && value.startsWith("\"") && value.endsWith("\"");
     String bare =
         quoted ? value.substring(1, value.length() - 1).replaceAll("\\\\(.)", "$1") : value;
     String bytes =
         ESCAPE
-            .matcher(bare)
+            .matcher(new String(bare.getBytes(UTF_8), ISO_8859_1))
             .replaceAll(escape ->
                 Matcher.quoteReplacement(
                     Character.toString(HexFormat.fromHexDigits(escape.group(1)))));

@@ -60,6 +60,16 @@ class IncomingEventTest {
   }
 
   @Test
+  void keepsCharactersThatTheSenderDidNotPercentEncode() {
+    Map<String, String> headers =
+        Map.of("ce-specversion", "1.0", "ce-id", "заказ", "ce-source", "ö%C3%A9", "ce-type", "t");
+
+    assertThat(IncomingEvent.binary(headers, new byte[0]).attributes())
+        .containsEntry("id", "заказ")
+        .containsEntry("source", "öé");
+  }
+
+  @Test
   void decodesTheHeadersOfBinaryMode() {
     Map<String, String> headers =
         Map.of(

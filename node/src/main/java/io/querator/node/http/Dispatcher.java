@@ -69,6 +69,7 @@ final class Dispatcher implements HttpRouting {
   private final AccessObserver access;
   private final @Nullable SqsRoute sqs;
   private final InstantSource clock;
+  private final DateHeader date;
   private final HttpSecurity security = HttpSecurity.create();
   private final ServerMemory memory;
   private final Duration memoryWait;
@@ -95,6 +96,7 @@ final class Dispatcher implements HttpRouting {
             ? null
             : new SqsRoute(adapter, sites, authenticator, settings.produceBody(), access);
     this.clock = clock;
+    date = new DateHeader(clock);
     memory = new ServerMemory(messages.isEmpty() ? "requests" : "peers", settings.bodyBytesMax());
     memoryWait = Collections.min(List.of(CallMemory.WAIT_MAX, settings.requestTimeout()));
   }
@@ -132,6 +134,10 @@ final class Dispatcher implements HttpRouting {
     return memory;
   }
 
+  DateHeader date() {
+    return date;
+  }
+
   void drain() {
     draining = true;
   }
@@ -146,6 +152,7 @@ final class Dispatcher implements HttpRouting {
                 request,
                 response,
                 clock.instant(),
+                date,
                 held,
                 settings.writeTimeout(),
                 () -> draining);

@@ -30,7 +30,7 @@ import org.jspecify.annotations.Nullable;
 /// limit, which must be checked in the order that the API specifies.
 final class Endpoint implements AutoCloseable {
   private static final int HEADER_BYTES_MAX = 16 * 1024;
-  private static final int REQUEST_LINE_BYTES_MAX = 4 * 1024;
+  static final int REQUEST_LINE_BYTES_MAX = 4 * 1024;
   private static final int BACKLOG = 1024;
 
   /// Longer than any call may wait: idle connections are closed by [ConnectionWatchdog], long
@@ -93,7 +93,7 @@ final class Endpoint implements AutoCloseable {
             .mediaContext(JsonMedia.CONTEXT)
             .addConnectionSelector(selector)
             .errorHandling(ErrorHandling.builder().includeEntity(true).build())
-            .directHandlers(directHandlers())
+            .directHandlers(directHandlers(dispatcher.date()))
             .build();
   }
 
@@ -163,9 +163,9 @@ final class Endpoint implements AutoCloseable {
     return options.build();
   }
 
-  private static DirectHandlers directHandlers() {
+  private static DirectHandlers directHandlers(DateHeader date) {
     DirectHandlers.Builder handlers = DirectHandlers.builder();
-    UnroutedErrors errors = new UnroutedErrors();
+    UnroutedErrors errors = new UnroutedErrors(date);
     for (DirectHandler.EventType type : DirectHandler.EventType.values()) {
       handlers.addHandler(type, errors);
     }

@@ -40,6 +40,7 @@ import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Locale;
@@ -64,6 +65,7 @@ public final class Exchange implements RequestHeaders, AutoCloseable {
   private final RoutingResponse response;
   private final ServerRequestHeaders headers;
   private final Instant arrival;
+  private final DateHeader date;
   private final RequestMemory memory;
   private final Duration writeTimeout;
   private final BooleanSupplier draining;
@@ -86,6 +88,7 @@ public final class Exchange implements RequestHeaders, AutoCloseable {
       RoutingRequest request,
       RoutingResponse response,
       Instant arrival,
+      DateHeader date,
       RequestMemory memory,
       Duration writeTimeout,
       BooleanSupplier draining) {
@@ -94,6 +97,7 @@ public final class Exchange implements RequestHeaders, AutoCloseable {
     this.response = response;
     this.headers = request.headers();
     this.arrival = arrival;
+    this.date = date;
     this.memory = memory;
     this.writeTimeout = writeTimeout;
     this.draining = draining;
@@ -152,7 +156,7 @@ public final class Exchange implements RequestHeaders, AutoCloseable {
   }
 
   @Nullable String header(HeaderName name) {
-    return headers.contains(name) ? headers.get(name).get() : null;
+    return headers.contains(name) ? HeaderText.of(headers.get(name).get()) : null;
   }
 
   @Override
@@ -162,17 +166,25 @@ public final class Exchange implements RequestHeaders, AutoCloseable {
 
   /// Returns all values of a header joined with commas, or null if it is missing.
   @Nullable String list(HeaderName name) {
-    return headers.contains(name) ? String.join(",", headers.all(name, List::of)) : null;
+    return headers.contains(name) ? String.join(",", headers(name)) : null;
   }
 
   List<String> headers(HeaderName name) {
+    List<String> values = new ArrayList<>(rawHeaders(name));
+    values.replaceAll(HeaderText::of);
+    return values;
+  }
+
+  /// Returns all values of a header as they were sent, with one character for each byte.
+  List<String> rawHeaders(HeaderName name) {
     return headers.contains(name) ? headers.all(name, List::of) : List.of();
   }
 
   /// The first value of each header, by its lower-case name.
   Map<String, String> allHeaders() {
     Map<String, String> all = new HashMap<>();
-    headers.forEach(header -> all.put(header.headerName().lowerCase(), header.get()));
+    headers.forEach(
+        header -> all.put(header.headerName().lowerCase(), HeaderText.of(header.get())));
     return all;
   }
 
@@ -372,6 +384,7 @@ public final class Exchange implements RequestHeaders, AutoCloseable {
     }
     close = mustClose() || draining.getAsBoolean() || wantsClose();
     response.status(status);
+    response.header(date.now());
     response.header(contentType);
     response.header(HeaderValues.X_CONTENT_TYPE_OPTIONS_NOSNIFF);
     if (close) {

@@ -56,7 +56,7 @@ record RequestHead(String path, @Nullable Authority host, long bodyBytes) {
               ? "Host header must be present in the request"
               : "Only a single Host header is allowed in request");
     }
-    return hosts.getFirst();
+    return HeaderText.of(hosts.getFirst());
   }
 
   private static Authority authority(String host) {

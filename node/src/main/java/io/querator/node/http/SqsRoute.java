@@ -79,8 +79,13 @@ record SqsRoute(
     }
 
     @Override
-    public List<String> headers(String name) {
-      return exchange.headers(HeaderNames.create(name));
+    public @Nullable String header(String name) {
+      return exchange.header(HeaderNames.create(name));
+    }
+
+    @Override
+    public List<String> rawHeaders(String name) {
+      return exchange.rawHeaders(HeaderNames.create(name));
     }
 
     @Override

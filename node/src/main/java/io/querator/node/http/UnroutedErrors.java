@@ -9,6 +9,7 @@ import io.helidon.http.Status;
 import io.querator.api.Refusals;
 import io.querator.api.ReplyException;
 import io.querator.client.ReplyCode;
+import io.querator.client.message.Reply;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -16,6 +17,22 @@ import org.slf4j.LoggerFactory;
 final class UnroutedErrors implements DirectHandler {
   private static final Logger LOG = LoggerFactory.getLogger(UnroutedErrors.class);
   private static final int DETAIL_LENGTH_MAX = 200;
+
+  private static final Status URI_TOO_LONG = Status.create(414, "URI Too Long");
+  private static final Reply LONG_REQUEST_LINE =
+      Reply.newBuilder()
+          .setCode(URI_TOO_LONG.code())
+          .setCodeText(URI_TOO_LONG.reasonPhrase())
+          .setMessage(
+              "http request is invalid; the request line must be shorter than '%d' bytes"
+                  .formatted(Endpoint.REQUEST_LINE_BYTES_MAX))
+          .build();
+
+  private final DateHeader date;
+
+  UnroutedErrors(DateHeader date) {
+    this.date = date;
+  }
 
   @Override
   public TransportResponse handle(
@@ -28,9 +45,13 @@ final class UnroutedErrors implements DirectHandler {
         .addKeyValue("status", status.code())
         .addKeyValue("detail", message)
         .log("request refused");
-    Answer answer = Answer.refusal(refusal(status, message), accepted(request.headers()));
+    Answer answer =
+        status.code() == URI_TOO_LONG.code()
+            ? Answer.reply(URI_TOO_LONG, LONG_REQUEST_LINE)
+            : Answer.refusal(refusal(status, message), accepted(request.headers()));
     return TransportResponse.builder()
         .status(answer.status())
+        .header(date.now())
         .header(answer.contentType())
         .header(HeaderValues.X_CONTENT_TYPE_OPTIONS_NOSNIFF)
         .keepAlive(false)

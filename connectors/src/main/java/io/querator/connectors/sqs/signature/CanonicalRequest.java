@@ -29,7 +29,7 @@ final class CanonicalRequest {
     text.append(encode(request.path(), "-._~/")).append('\n');
     text.append(query(request.query())).append('\n');
     for (String name : signedHeaders) {
-      text.append(name).append(':').append(headerValue(request.headers(name))).append('\n');
+      text.append(name).append(':').append(headerValue(request.rawHeaders(name))).append('\n');
     }
     text.append('\n').append(String.join(";", signedHeaders));
     return text.append('\n').append(bodyHash).toString();

@@ -104,7 +104,7 @@ final class SignedRequest {
   }
 
   private static @Nullable String single(SqsRequest request, String name) {
-    List<String> values = request.headers(name);
+    List<String> values = request.rawHeaders(name);
     if (values.size() > 1) {
       throw incomplete("The request has more than one '" + name + "' header.");
     }
@@ -166,7 +166,7 @@ final class SignedRequest {
     }
   }
 
-  /// The HTTP server gives each byte of a header as one character.
+  /// Each character of a raw header stands for one byte.
   private static byte[] bytes(String text) {
     return text.getBytes(ISO_8859_1);
   }

@@ -45,7 +45,12 @@ final class TestRequest implements SqsRequest {
   }
 
   @Override
-  public List<String> headers(String name) {
+  public @Nullable String header(String name) {
+    return rawHeaders(name).stream().findFirst().orElse(null);
+  }
+
+  @Override
+  public List<String> rawHeaders(String name) {
     return head.stream()
         .map(line -> line.split(": ", 2))
         .filter(header -> header[0].equalsIgnoreCase(name))

@@ -6,8 +6,6 @@ import io.helidon.common.buffers.LazyString;
 import io.helidon.http.DirectHandler;
 import io.helidon.http.RequestException;
 import io.helidon.webserver.CloseConnectionException;
-import java.nio.ByteBuffer;
-import java.nio.charset.CharacterCodingException;
 import java.nio.charset.Charset;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
@@ -132,30 +130,11 @@ public final class RequestReader extends DataReader {
     return false;
   }
 
-  /// Reads a header value as UTF-8 or ISO 8859-1, since clients send both. Helidon would map all
-  /// non-ASCII bytes to the same character, so different idempotency keys could collide.
+  /// Reads a header value with one character for each byte, which is what Helidon's validation
+  /// expects. The value is a copy, so it does not keep the piece in which it arrived.
   @Override
-  public LazyString readLazyString(Charset ascii, int length) {
-    byte[] bytes = super.readBytes(length);
-    return new LazyString(bytes, charset(bytes));
-  }
-
-  private static Charset charset(byte[] text) {
-    for (byte one : text) {
-      if (one < 0) {
-        return isUtf8(text) ? StandardCharsets.UTF_8 : StandardCharsets.ISO_8859_1;
-      }
-    }
-    return StandardCharsets.US_ASCII;
-  }
-
-  private static boolean isUtf8(byte[] text) {
-    try {
-      StandardCharsets.UTF_8.newDecoder().decode(ByteBuffer.wrap(text));
-      return true;
-    } catch (CharacterCodingException e) {
-      return false;
-    }
+  public LazyString readLazyString(Charset charset, int length) {
+    return new LazyString(super.readBytes(length), StandardCharsets.ISO_8859_1);
   }
 
   /// The size of a chunk, without its extensions (RFC 9112 section 7.1.1), or the end of a body.

@@ -42,6 +42,7 @@ import java.util.Deque;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Consumer;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
@@ -298,8 +299,13 @@ class SqsFailuresIT {
     }
 
     @Override
-    public List<String> headers(String name) {
-      return name.equals("X-Amz-Target") ? List.of("AmazonSQS." + action) : List.of();
+    public @Nullable String header(String name) {
+      return name.equals("X-Amz-Target") ? "AmazonSQS." + action : null;
+    }
+
+    @Override
+    public List<String> rawHeaders(String name) {
+      return Stream.ofNullable(header(name)).toList();
     }
 
     @Override

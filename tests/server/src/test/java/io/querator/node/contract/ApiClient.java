@@ -1,5 +1,6 @@
 package io.querator.node.contract;
 
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import com.google.protobuf.Message;
@@ -160,6 +161,15 @@ public final class ApiClient implements AutoCloseable {
   /// @param headers names and values
   public Answer json(String path, String json, String... headers) {
     return exchange("POST", path, json.replace('\'', '"').getBytes(UTF_8), headers);
+  }
+
+  /// The header value that makes this client send the UTF-8 bytes of `text`.
+  public static String inUtf8(String text) {
+    String raw = new String(text.getBytes(UTF_8), ISO_8859_1);
+    if (raw.chars().anyMatch(Character::isISOControl)) {
+      throw new IllegalArgumentException("HttpClient would replace some bytes of " + text);
+    }
+    return raw;
   }
 
   public Answer get(String path, String... headers) {

@@ -402,17 +402,52 @@ class HttpServerIT {
   }
 
   @ParameterizedTest
-  @ValueSource(strings = {"UTF-8", "ISO-8859-1"})
-  void keepsHeadersAsTheyWereSent(String charset) throws IOException {
-    String request = post(TestApi.PRODUCE, "Idempotency-Key: Größe É\r\n", "{}");
+  @CsvSource({
+    "UTF-8, Größe É",
+    "ISO-8859-1, Größe É",
+    "UTF-8, заказ-17",
+    "UTF-8, 注文\t😀 à",
+    "ISO-8859-1, ÿþ\u0085Ã"
+  })
+  void keepsHeadersAsTheyWereSent(String charset, String key) throws IOException {
+    String request = post(TestApi.PRODUCE, "Idempotency-Key: " + key + " \r\n", "{}");
 
     client.send(request.getBytes(charset)).read();
 
     client.exchange(post(TestApi.PRODUCE, "Idempotency-Key:\r\n", "{}"));
 
-    assertThat(API.contexts)
-        .extracting(RequestContext::idempotencyKey)
-        .containsExactly("Größe É", "");
+    assertThat(API.contexts).extracting(RequestContext::idempotencyKey).containsExactly(key, "");
+  }
+
+  @ParameterizedTest
+  @ValueSource(
+      strings = {
+        "Cf-Ipcity: Łódź",
+        "Cookie: a=ż\r\nCookie: b=я",
+        "User-Agent: 注文",
+        "X-Forwarded-For: Łódź",
+        "traceparent: Łódź",
+        "Connection: Łódź",
+        "Accept: application/json; city=Łódź",
+        "Content-Type: application/json; city=Łódź"
+      })
+  void acceptsAnyTextInAHeader(String header) throws IOException {
+    assertThat(client.exchange(post(TestApi.INFO, header + "\r\n", "{}")).status()).isEqualTo(200);
+  }
+
+  @Test
+  void quotesAHeaderInAnErrorAsItWasSent() throws IOException {
+    Response answer = client.exchange(post(TestApi.INFO, "Accept: text/заказ\r\n", "{}"));
+
+    assertThat(answer.status()).isEqualTo(455);
+    assertThat(answer.body()).contains("text/заказ");
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {TestApi.INFO, "/v1/unknown", "/a b"})
+  void datesEveryAnswerInTheFixedFormat(String path) throws IOException {
+    assertThat(client.exchange(post(path, "", "{}")).header("Date"))
+        .matches("\\w{3}, \\d\\d \\w{3} \\d{4} \\d\\d:\\d\\d:\\d\\d GMT");
   }
 
   @Test

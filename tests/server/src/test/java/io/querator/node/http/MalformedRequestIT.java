@@ -53,6 +53,8 @@ class MalformedRequestIT {
         "POST /v1/queues.info HTTP/1.1\r\nHost: x\r\n folded: x\r\n\r\n",
         "POST /v1/queues.info HTTP/1.1\r\nHost: x\r\nA B: x\r\n\r\n",
         "POST /v1/queues.info HTTP/1.1\r\nHost: x\r\nA: \u0000\r\n\r\n",
+        "POST /v1/queues.info HTTP/1.1\r\nHost: x\r\nA: я\u001b\r\n\r\n",
+        "POST /v1/queues.info HTTP/1.1\r\nHost: x\r\nA: я\r\nA: я\u007f\r\n\r\n",
         "\u0016\u0003\u0001\u0002\u0000\u0001\u0000\r\n\r\n",
         "PRI * HTTP/2.0\r\n\r\nSM\r\n\r\n"
       })
@@ -71,9 +73,19 @@ class MalformedRequestIT {
     }
   }
 
-  @Test
-  void refusesALongRequestLine() throws IOException {
-    refusesWhatIsNotHttp("POST /" + "x".repeat(100_000) + " HTTP/1.1\r\nHost: x\r\n\r\n");
+  @ParameterizedTest
+  @ValueSource(ints = {4096, 100_000})
+  void refusesALongRequestLine(int bytes) throws IOException {
+    String path = "/" + "x".repeat(bytes - "POST / HTTP/1.1".length());
+    try (RawClient client = new RawClient(server.port())) {
+      assertThat(client.exchange(post(path.substring(0, 4081), "", "")).status()).isEqualTo(501);
+
+      Response answer = client.exchange(post(path, "", ""));
+
+      assertThat(answer.statusLine()).isEqualTo("HTTP/1.1 414 URI Too Long");
+      assertThat(answer.body()).contains("\"code\":414", "shorter than '4096' bytes");
+      assertThat(client.shutdownOutput().closedByServer()).isTrue();
+    }
   }
 
   @Test

@@ -25,6 +25,8 @@ import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /// Queues and waiting clients over all nodes. Run by [SeveralNodesIT].
 abstract class SeveralNodesQueues extends SeveralNodes {
@@ -111,20 +113,26 @@ abstract class SeveralNodesQueues extends SeveralNodes {
     }
   }
 
-  @Test
-  void forwardsANonAsciiIdempotencyKeyUnchanged() {
+  /// A large request is forwarded over HTTP, and a small one in a frame.
+  @ParameterizedTest
+  @ValueSource(ints = {1, 100_000})
+  void forwardsANonAsciiIdempotencyKeyUnchanged(int payloadBytes) {
     TestQueue queue = queue("a");
-    byte[] request = Encoding.JSON.encode(queue.produceRequest("a"));
+    QueueProduceRequest.Builder request = queue.produceRequest("a".repeat(payloadBytes));
+    byte[] body = Encoding.JSON.encode(request);
 
     for (String node : NODES) {
-      Answer answer =
-          cluster
-              .api(node)
-              .exchange("POST", Call.QUEUE_PRODUCE.path(), request, "Idempotency-Key", "Größe É");
-      assertThat(answer.status()).isEqualTo(200);
+      for (String key : List.of("Größe É", ApiClient.inUtf8("заказ-17"))) {
+        Answer answer =
+            cluster
+                .api(node)
+                .exchange("POST", Call.QUEUE_PRODUCE.path(), body, "Idempotency-Key", key);
+        assertThat(answer.status()).isEqualTo(200);
+      }
     }
+    queue.produce(request.setIdempotencyKey("заказ-17"));
 
-    assertThat(queue.total()).isEqualTo(1);
+    assertThat(queue.total()).isEqualTo(2);
   }
 
   @Test

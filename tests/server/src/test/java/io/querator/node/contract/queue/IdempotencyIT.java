@@ -72,6 +72,19 @@ class IdempotencyIT {
   }
 
   @Test
+  void aKeyOutsideLatin1IsTheSameInTheHeaderAndInTheBody() {
+    TestQueue queue = server.queue();
+    queue.produce(queue.produceRequest("a").setIdempotencyKey("заказ-17"));
+
+    assertThat(withHeader(queue.produceRequest("a"), ApiClient.inUtf8("заказ-17")).status())
+        .isEqualTo(200);
+    assertThat(queue.total()).isEqualTo(1);
+    assertThat(withHeader(queue.produceRequest("a"), ApiClient.inUtf8("показ-17")).status())
+        .isEqualTo(200);
+    assertThat(queue.total()).isEqualTo(2);
+  }
+
+  @Test
   void remembersAKeyWhenItsItemsAreGone() {
     TestQueue queue = server.queue();
     QueueProduceRequest.Builder request = queue.produceRequest("a").setIdempotencyKey(key);

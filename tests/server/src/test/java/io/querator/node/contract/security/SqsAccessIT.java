@@ -29,6 +29,7 @@ import java.io.IOException;
 import java.net.URLEncoder;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.stream.Stream;
@@ -101,6 +102,16 @@ class SqsAccessIT {
   private static void assertForbidden(Answer answer, String code) {
     assertThat(answer.status()).as(answer.text()).isEqualTo(403);
     assertThat(answer.header("x-amzn-query-error")).isEqualTo(code + ";Sender");
+  }
+
+  @Test
+  void aSignatureCoversTheBytesOfAHeaderThatIsNotAscii() {
+    String[] headers =
+        signer("queue.produce").jsonHeaders("SendMessage", message, Map.of("X-Note", "заказ"));
+    assertOk(post(message, headers));
+
+    headers[List.of(headers).indexOf("X-Note") + 1] = ApiClient.inUtf8("показ");
+    assertThat(post(message, headers).text()).contains(MISMATCH);
   }
 
   @Test

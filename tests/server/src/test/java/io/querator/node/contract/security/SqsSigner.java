@@ -7,6 +7,7 @@ import io.querator.node.contract.Answer;
 import io.querator.node.contract.ApiClient;
 import io.querator.node.contract.TestServer;
 import java.net.URI;
+import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.Stream;
 import software.amazon.awssdk.http.ContentStreamProvider;
@@ -33,11 +34,17 @@ record SqsSigner(TestServer server, String accessKeyId, String secret) {
 
   /// Returns the names and values of the headers of a signed JSON request.
   String[] jsonHeaders(String action, String body) {
-    return sign(
+    return jsonHeaders(action, body, Map.of());
+  }
+
+  /// @param more further headers to sign
+  String[] jsonHeaders(String action, String body, Map<String, String> more) {
+    SdkHttpRequest.Builder request =
         request(SdkHttpMethod.POST, "/")
             .putHeader("Content-Type", "application/x-amz-json-1.0")
-            .putHeader("X-Amz-Target", "AmazonSQS." + action),
-        body);
+            .putHeader("X-Amz-Target", "AmazonSQS." + action);
+    more.forEach(request::putHeader);
+    return sign(request, body);
   }
 
   Answer form(String path, String form) {
@@ -72,7 +79,8 @@ record SqsSigner(TestServer server, String accessKeyId, String secret) {
         .headers()
         .entrySet()
         .stream()
-        .flatMap(header -> Stream.of(header.getKey(), header.getValue().getFirst()))
+        .flatMap(
+            header -> Stream.of(header.getKey(), ApiClient.inUtf8(header.getValue().getFirst())))
         .toArray(String[]::new);
   }
 
