@@ -71,6 +71,15 @@ securityContext:
   {{- toYaml .Values.securityContext | nindent 2 }}
 {{- end }}
 
+{{/* The list of extraObjects, with their templates rendered. */}}
+{{- define "querator.extraObjects" -}}
+{{- $objects := list }}
+{{- range .Values.extraObjects }}
+{{- $objects = append $objects (tpl (kindIs "string" . | ternary . (toYaml .)) $ | fromYaml) }}
+{{- end }}
+{{- toYaml $objects }}
+{{- end }}
+
 {{/* The entries of a dict that are not empty, each on a new line. */}}
 {{- define "querator.given" -}}
 {{- range $key, $value := . }}

@@ -1,4 +1,4 @@
-{{- range .Values.extraObjects }}
+{{- range (include "querator.extraObjects" . | fromYamlArray) }}
 ---
-{{ tpl (kindIs "string" . | ternary . (toYaml .)) $ | fromYaml | toYaml }}
+{{ toYaml . }}
 {{- end }}

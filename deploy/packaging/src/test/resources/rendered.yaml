@@ -288,3 +288,128 @@ spec:
             items: [{path: querator.yaml, fieldRef: {fieldPath: "metadata.annotations['querator/settings']"}}]
         - {name: tmp, emptyDir: {}}
         - {name: data, emptyDir: {}}
+---
+# Source: querator/templates/check-config.yaml
+apiVersion: v1
+kind: Pod
+metadata:
+  name: querator-check
+  namespace: "default"
+  labels:
+    app.kubernetes.io/component: check
+    app.kubernetes.io/instance: querator
+    app.kubernetes.io/managed-by: Helm
+    app.kubernetes.io/name: querator
+    app.kubernetes.io/version: 0.0.0
+    helm.sh/chart: querator-0.0.0
+    sidecar.istio.io/inject: "false"
+  annotations:
+    cluster-autoscaler.kubernetes.io/safe-to-evict-local-volumes: tmp,data
+    helm.sh/hook: pre-upgrade,pre-rollback
+    helm.sh/hook-delete-policy: before-hook-creation,hook-succeeded
+    helm.sh/hook-output-log-policy: hook-failed
+    linkerd.io/inject: disabled
+    querator/settings: |
+      cluster:
+        drain-delay: 10s
+      log:
+        format: json
+      storages:
+      - url: missing-in-the-secret
+    vault.hashicorp.com/agent-pre-populate-only: "true"
+spec:
+  automountServiceAccountToken: false
+  containers:
+  - args:
+    - --check-config
+    env:
+    - name: POD_IP
+      valueFrom:
+        fieldRef:
+          fieldPath: status.podIP
+    - name: QUERATOR_NAME
+      valueFrom:
+        fieldRef:
+          fieldPath: metadata.name
+    - name: QUERATOR_CONFIG
+      value: /etc/querator/config/querator.yaml
+    - name: QUERATOR_CLUSTER_SEEDS
+      value: querator-0=querator-seed-0:2330,querator-1=querator-seed-1:2330,querator-2=querator-seed-2:2330
+    - name: QUERATOR_CLUSTER_LISTEN
+      value: :2330
+    - name: QUERATOR_CLUSTER_ADDRESS
+      value: '[$(POD_IP)]:2330'
+    - name: QUERATOR_CLUSTER_API_ADDRESS
+      value: '[$(POD_IP)]:2319'
+    - name: QUERATOR_ACCESS_MODE
+      value: keys
+    - name: QUERATOR_CLUSTER_SECRET
+      valueFrom:
+        secretKeyRef:
+          key: cluster-secret
+          name: querator
+    - name: QUERATOR_STORAGES_0_URL
+      valueFrom:
+        secretKeyRef:
+          key: database-url
+          name: querator
+    - name: QUERATOR_ACCESS_ADMIN_KEY
+      valueFrom:
+        secretKeyRef:
+          key: admin-key
+          name: querator
+    - name: QUERATOR_CLUSTER_MACHINE
+      valueFrom:
+        fieldRef:
+          fieldPath: spec.nodeName
+    - name: QUERATOR_API_KEY
+      valueFrom:
+        secretKeyRef:
+          key: admin-key
+          name: querator
+    image: registry.example.com/querator:0.0.0
+    imagePullPolicy: IfNotPresent
+    name: querator
+    resources:
+      limits:
+        memory: 1Gi
+      requests:
+        cpu: 100m
+        memory: 128Mi
+    securityContext:
+      allowPrivilegeEscalation: false
+      capabilities:
+        drop:
+        - ALL
+      readOnlyRootFilesystem: true
+    terminationMessagePolicy: FallbackToLogsOnError
+    volumeMounts:
+    - mountPath: /etc/querator/config
+      name: config
+      readOnly: true
+    - mountPath: /var/lib/querator
+      name: data
+    - mountPath: /tmp
+      name: tmp
+  enableServiceLinks: false
+  restartPolicy: Never
+  securityContext:
+    fsGroup: 10001
+    runAsGroup: 10001
+    runAsNonRoot: true
+    runAsUser: 10001
+    seccompProfile:
+      type: RuntimeDefault
+  terminationGracePeriodSeconds: 60
+  volumes:
+  - downwardAPI:
+      items:
+      - fieldRef:
+          fieldPath: metadata.annotations['querator/settings']
+        path: querator.yaml
+    name: config
+  - emptyDir: {}
+    name: tmp
+  - emptyDir: {}
+    name: data
+

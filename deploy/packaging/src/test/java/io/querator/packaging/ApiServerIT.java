@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import java.io.IOException;
 import java.nio.file.Path;
+import java.util.List;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
@@ -13,7 +14,8 @@ import org.junit.jupiter.api.io.TempDir;
 /// Installs the chart into Kubernetes' own API server, which checks every manifest. No pod runs.
 @Tag("long")
 final class ApiServerIT {
-  private static final String INSTALL = "helm upgrade --install querator" + Release.CHART;
+  private static final String INSTALL =
+      "helm upgrade --install --no-hooks querator" + Release.CHART;
 
   @TempDir private static Path directory;
   @AutoClose private static Shell shell;
@@ -57,9 +59,13 @@ final class ApiServerIT {
         """);
 
     assertThat(shell.run(INSTALL + "-n strict")).doesNotContain("PodSecurity");
-    shell.run(
-        Release.TEMPLATE
-            + "-n strict -s templates/tests/round-trip.yaml | api /api/v1/namespaces/strict/pods --data-binary @-");
+    shell.run("kubectl -n strict create serviceaccount default");
+    for (String hook : List.of("tests/round-trip", "check-config")) {
+      shell.run(
+          Release.TEMPLATE
+              + "-n strict -s templates/%s.yaml | api /api/v1/namespaces/strict/pods --data-binary @-"
+                  .formatted(hook));
+    }
     assertThat(shell.run(INSTALL + "-n strict --set securityContext.allowPrivilegeEscalation=true"))
         .contains("PodSecurity");
   }

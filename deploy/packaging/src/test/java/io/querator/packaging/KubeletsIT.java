@@ -125,6 +125,7 @@ final class KubeletsIT {
       assertThat(machines()).containsExactly("node-2", "node-2", "node-2");
       shell.eventually(() -> assertThat(doctor()).contains("node-2 holds a majority"));
 
+      refuseABadUpgrade();
       restartAContainerDuringABadUpgrade(load);
 
       shell.run(
@@ -141,8 +142,19 @@ final class KubeletsIT {
     }
   }
 
+  private static void refuseABadUpgrade() {
+    String generation = "kubectl get statefulset querator -o jsonpath={.metadata.generation}";
+    String before = shell.run(generation);
+
+    assertThat(shell.refused(UPGRADE + "--set config.misspelt=1"))
+        .contains("pre-upgrade hooks failed")
+        .containsPattern("querator: .*misspelt");
+    assertThat(shell.run(generation)).isEqualTo(before);
+  }
+
+  /// Skips the check of the settings, to stand for a fault that the check cannot find.
   private static void restartAContainerDuringABadUpgrade(CheckedLoad load) throws IOException {
-    shell.run(UPGRADE + "--set config.misspelt=1");
+    shell.run(UPGRADE + "--no-hooks --set config.misspelt=1");
     shell.repeat("kubectl logs querator-2 | grep misspelt");
     // A change to a pod makes its kubelet refresh the mounted files, which can otherwise take a
     // minute.

@@ -34,7 +34,7 @@ record Release(Yaml manifests) {
   }
 
   String settingsFile() {
-    return String.join("", manifests.texts("querator/settings"));
+    return manifests.kind("StatefulSet").findPath("querator/settings").asText();
   }
 
   JsonNode node() {
@@ -42,7 +42,7 @@ record Release(Yaml manifests) {
   }
 
   JsonNode test() {
-    return manifests.kind("Pod").at("/spec/containers/0");
+    return manifests.named("querator-test").at("/spec/containers/0");
   }
 
   /// The variables of a container, as Kubernetes fills them in.

@@ -60,6 +60,29 @@ final class RolloutIT {
   }
 
   @Test
+  void aFailedCheckOfTheSettingsStopsNoPod() {
+    RunningRelease release = RunningRelease.install(shell, "checked", Release.CHART);
+    String upgrade = "upgrade querator \"$ROOT/deploy/helm\" --reuse-values ";
+
+    assertThat(release.helmWithCheck(upgrade + "--set config.misspelt=1", "Failed"))
+        .contains("pre-upgrade hooks failed")
+        .endsWith("exit 1");
+    assertThat(release.helmWithCheck("rollback querator 2", "Failed")).endsWith("exit 1");
+    assertThat(release.kubectl("get pod querator-check -o jsonpath={..serviceAccountName}"))
+        .endsWith("querator");
+    assertThat(release.stopped()).isEmpty();
+
+    // Helm allows no upgrade between a refused rollback and a successful one.
+    assertThat(release.refusedUpgrade("")).contains("another operation");
+    shell.run("kubectl -n checked create serviceaccount default");
+    assertThat(release.helmWithCheck("rollback querator 1", "Succeeded")).endsWith("exit 0");
+    assertThat(release.helmWithCheck(upgrade + "--set image.tag=next", "Succeeded"))
+        .endsWith("exit 0");
+    assertThat(release.stopped()).containsExactly("querator-2");
+    assertThat(release.kubectl("get pods -o yaml")).doesNotContain("misspelt", "querator-check");
+  }
+
+  @Test
   void anUnreadySeedIsUpdatedBeforeAnyOtherStops() {
     RunningRelease release = RunningRelease.install(shell, "unready", Release.CHART);
     release.setReady(false, 0);
@@ -137,7 +160,7 @@ final class RolloutIT {
     assertThat(release.kubectl(readSettings)).contains("drain-delay").isEqualTo(settings);
 
     shell.run(
-        "helm upgrade querator -n config-map --reset-then-reuse-values --set config.misspelt=null"
+        "helm upgrade querator -n config-map --no-hooks --reset-then-reuse-values --set config.misspelt=null"
             + Release.CHART);
     for (int ordinal = 2; ordinal >= 0; ordinal--) {
       assertThat(release.stopped()).containsExactly("querator-" + ordinal);

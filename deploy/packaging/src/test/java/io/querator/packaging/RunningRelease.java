@@ -36,8 +36,23 @@ final class RunningRelease {
     return release;
   }
 
+  /// Upgrades without the check of the settings, because no kubelet would run it.
   void upgrade(String flags) {
     shell.run(upgradeCommand(flags));
+  }
+
+  /// Runs a command of Helm, and ends the pod of its check in `phase`.
+  ///
+  /// @return the output of Helm, whose last line is its exit status
+  String helmWithCheck(String arguments, String phase) {
+    shell.run(
+        "(helm -n %s %s; echo \"exit $?\") >helm.log 2>&1 &".formatted(namespace, arguments),
+        "helm_job=$!");
+    shell.repeat("kubectl -n " + namespace + " get pod querator-check | grep Pending");
+    return shell.run(
+        "set_status %s pod/querator-check %s False".formatted(namespace, phase),
+        "wait $helm_job",
+        "cat helm.log");
   }
 
   /// Runs an upgrade that must fail, and returns its output.
@@ -46,7 +61,7 @@ final class RunningRelease {
   }
 
   private String upgradeCommand(String flags) {
-    return "helm upgrade querator \"$ROOT/deploy/helm\" --reuse-values -n %s %s"
+    return "helm upgrade querator \"$ROOT/deploy/helm\" --reuse-values --no-hooks -n %s %s"
         .formatted(namespace, flags);
   }
 
@@ -84,7 +99,7 @@ final class RunningRelease {
     List<String[]> pods =
         kubectl(
                 """
-                get pods -o jsonpath='{range .items[*]}{.metadata.name} {.metadata.uid} {.status.conditions[?(@.type=="Ready")].status}.{"\\n"}{end}'\
+                get pods -l app.kubernetes.io/component=node -o jsonpath='{range .items[*]}{.metadata.name} {.metadata.uid} {.status.conditions[?(@.type=="Ready")].status}.{"\\n"}{end}'\
                 """)
             .lines()
             .map(line -> line.split(" ", 3))

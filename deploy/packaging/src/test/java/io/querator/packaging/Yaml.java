@@ -36,6 +36,13 @@ record Yaml(List<JsonNode> documents) {
         .orElseThrow(() -> new AssertionError("there is no " + kind));
   }
 
+  JsonNode named(String name) {
+    return documents.stream()
+        .filter(document -> document.at("/metadata/name").asText().equals(name))
+        .findFirst()
+        .orElseThrow(() -> new AssertionError("there is no " + name));
+  }
+
   /// The values of all fields of a name, at any depth.
   List<String> texts(String field) {
     return documents.stream()
