@@ -8,7 +8,9 @@ import io.querator.api.codec.Decoded;
 import io.querator.client.Call;
 import io.querator.client.Placement;
 import io.querator.client.message.QueueInfo;
+import io.querator.queue.LeaseCommand.GiveBack;
 import io.querator.queue.waiting.Waiter;
+import io.querator.service.ServedQueue;
 import io.querator.storage.catalog.QueueRecord;
 import java.net.InetAddress;
 import java.time.Duration;
@@ -196,6 +198,11 @@ public final class RequestContext {
   /// Creates a lease request whose items count as this call's memory.
   public Waiter waiter(String clientId, int batchSize, @Nullable Duration leaseTimeout) {
     return new Waiter(clientId, batchSize, leaseTimeout, memory::keep);
+  }
+
+  /// Gives `lease` back if the call fails after all, or its response cannot be sent.
+  public void giveBackIfUnanswered(ServedQueue queue, GiveBack lease) {
+    disconnect.onUnanswered(() -> queue.giveBack(lease));
   }
 
   AccessObserver.Event event(Call<?, ?> call, @Nullable ReplyException refusal) {

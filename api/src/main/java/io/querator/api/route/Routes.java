@@ -53,7 +53,7 @@ public final class Routes {
   /// Like [#toOwner(Call, Address, CallHandler)], for a call that has work to do around each
   /// attempt to forward it.
   ///
-  /// @param send makes one attempt with [#forwarding]
+  /// @param send makes one attempt, as [ForwardedNext#send] does
   public <Q extends Message, A extends Message> CallHandler<Q, A> toOwner(
       Call<Q, A> call,
       Address<Q> address,
@@ -167,7 +167,11 @@ public final class Routes {
     return router;
   }
 
-  public Forwarding forwarding() {
+  public ForwardedNext forwardedNext() {
+    return new ForwardedNext(queues.service().forwardedLeases(), forwarding, deadlines.clock());
+  }
+
+  Forwarding forwarding() {
     return forwarding;
   }
 }

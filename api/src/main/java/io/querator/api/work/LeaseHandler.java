@@ -124,7 +124,7 @@ public record LeaseHandler(
       ServedQueue queue, Waiter waiter, LeaseResult result, RequestContext context) {
     return switch (result) {
       case LeaseResult.Answered(LeaseAnswer.Leased leased) -> {
-        giveBackIfUnanswered(queue, GiveBack.of(leased), context);
+        context.giveBackIfUnanswered(queue, GiveBack.of(leased));
         yield messages.of(queue, waiter, leased, context);
       }
       case LeaseResult.Answered(LeaseAnswer.RanOut()) -> throw Refusals.leaseRanOut();
@@ -132,11 +132,6 @@ public record LeaseHandler(
       case LeaseResult.Answered(LeaseAnswer.Unknown()) -> throw Refusals.perhapsDone();
       case LeaseResult.Refused refused -> throw refusal(refused);
     };
-  }
-
-  /// Gives `lease` back if the call fails after all, or its response cannot be sent.
-  static void giveBackIfUnanswered(ServedQueue queue, GiveBack lease, RequestContext context) {
-    context.disconnect().onUnanswered(() -> queue.giveBack(lease));
   }
 
   static ReplyException refusal(LeaseResult.Refused refused) {

@@ -88,7 +88,7 @@ public record LeaseMessages(NodeClock clock, Predicate<Release> clusterSupports)
   }
 
   /// Like [#left], for a time of the monotonic clock.
-  String leftUntil(long endsAt) {
+  private String leftUntil(long endsAt) {
     long micros = Math.max(0, endsAt - Micros.of(clock.instant()));
     return GoDuration.format(Micros.duration(micros));
   }

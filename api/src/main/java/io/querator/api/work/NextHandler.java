@@ -9,6 +9,7 @@ import io.querator.api.field.Deadlines;
 import io.querator.api.field.RefusedIds;
 import io.querator.api.field.RequestTimeout;
 import io.querator.api.route.Address;
+import io.querator.api.route.ForwardedNext;
 import io.querator.api.route.Routes;
 import io.querator.client.Call;
 import io.querator.client.Limits;
@@ -76,12 +77,7 @@ final class NextHandler implements CallHandler<QueueNextRequest, QueueLeaseRespo
     this.retries = retries;
     this.leases = leases;
     this.routes = routes;
-    forwarded =
-        new ForwardedNext(
-            queues.service().forwardedLeases(),
-            routes.forwarding(),
-            leases.messages(),
-            deadlines.clock());
+    forwarded = routes.forwardedNext();
   }
 
   @Override
@@ -199,7 +195,7 @@ final class NextHandler implements CallHandler<QueueNextRequest, QueueLeaseRespo
       case NextResult.Refused(var lease) -> throw LeaseHandler.refusal(lease);
       case NextResult.Executed(var outcome, var lease) -> {
         if (lease instanceof LeaseAnswer.Leased leased) {
-          LeaseHandler.giveBackIfUnanswered(queue, GiveBack.of(leased), context);
+          context.giveBackIfUnanswered(queue, GiveBack.of(leased));
         }
         List<ItemId> lost = Refusals.value(slot.index(), outcome);
         List<String> cancelled = RefusedIds.cancelled(ids, lost); // This may block.

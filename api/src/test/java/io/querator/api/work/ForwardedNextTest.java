@@ -10,6 +10,7 @@ import io.querator.api.Forwarded;
 import io.querator.api.Refusals;
 import io.querator.api.ReplyException;
 import io.querator.api.RequestContext;
+import io.querator.api.route.ForwardedNext;
 import io.querator.api.route.Forwarding;
 import io.querator.api.route.Forwarding.Forward;
 import io.querator.client.Call;
@@ -95,7 +96,7 @@ class ForwardedNextTest {
             null,
             Duration.ofMinutes(1),
             "");
-    return new ForwardedNext(leases, new Link(answers), new LeaseMessages(clock, _ -> true), clock)
+    return new ForwardedNext(leases, new Link(answers), clock)
         .send(queue, new NodeId("owner"), call);
   }
 
@@ -106,7 +107,7 @@ class ForwardedNextTest {
     RequestContext context =
         RequestContext.of(FROM_SENDER).withIdempotencyKey(call.idempotencyKey());
     ForwardedNext.Received received =
-        new ForwardedNext(owner.node.forwardedLeases(), new Link(this::execute), messages, own)
+        new ForwardedNext(owner.node.forwardedLeases(), new Link(this::execute), own)
             .receive(context);
     if (!(received.grant(queue, owner.lease(queue, 1)) instanceof LeaseAnswer.Leased leased)) {
       return QueueLeaseResponse.getDefaultInstance();

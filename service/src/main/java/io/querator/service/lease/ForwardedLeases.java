@@ -84,11 +84,19 @@ public final class ForwardedLeases {
       this.queue = queue;
       this.leaseTimeout = leaseTimeout;
       toReport = unreported.computeIfAbsent(owner, _ -> new ConcurrentLinkedQueue<>());
-      List<Long> reported = new ArrayList<>();
-      for (Long one; reported.size() < ANSWERED_MAX && (one = toReport.poll()) != null; ) {
-        reported.add(one);
+      ticket = new LeaseTicket(numbers.incrementAndGet(), takeSome(toReport));
+    }
+
+    private static List<Long> takeSome(Queue<Long> from) {
+      List<Long> taken = new ArrayList<>();
+      while (taken.size() < ANSWERED_MAX) {
+        Long number = from.poll();
+        if (number == null) {
+          break;
+        }
+        taken.add(number);
       }
-      ticket = new LeaseTicket(numbers.incrementAndGet(), reported);
+      return taken;
     }
 
     public LeaseTicket ticket() {

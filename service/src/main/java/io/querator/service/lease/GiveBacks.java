@@ -122,7 +122,8 @@ public final class GiveBacks implements AutoCloseable {
 
   private void run(Object destination, Queue<Task> lane) {
     int failures = 0;
-    for (List<Task> round; !(round = take(destination, lane)).isEmpty(); ) {
+    List<Task> round = take(destination, lane);
+    while (!round.isEmpty()) {
       List<Boolean> over = Parallel.map(round, this::isOver);
       for (int i = 0; i < round.size(); i++) {
         settle(lane, round.get(i), over.get(i));
@@ -131,6 +132,7 @@ public final class GiveBacks implements AutoCloseable {
       if (failures > 0) {
         Sleep.forDuration(BACKOFF.after(failures));
       }
+      round = take(destination, lane);
     }
   }
 

@@ -1,11 +1,11 @@
-package io.querator.api.work;
+package io.querator.api.route;
 
 import com.google.protobuf.UnknownFieldSet;
 import io.querator.api.ReplyException;
 import io.querator.api.RequestContext;
 import io.querator.api.field.Timestamps;
-import io.querator.api.route.Forwarding;
 import io.querator.api.route.Forwarding.Forward;
+import io.querator.client.GoDuration;
 import io.querator.client.message.QueueLeaseItem;
 import io.querator.client.message.QueueLeaseResponse;
 import io.querator.cluster.NodeId;
@@ -32,8 +32,7 @@ import org.jspecify.annotations.Nullable;
 /// use. The answer names the lease in two undeclared fields, which the forwarding node removes.
 ///
 /// @param clock the node's monotonic clock
-record ForwardedNext(
-    ForwardedLeases leases, Forwarding forwarding, LeaseMessages messages, InstantSource clock) {
+public record ForwardedNext(ForwardedLeases leases, Forwarding forwarding, InstantSource clock) {
   private static final String TICKET_PREFIX = "lease-ticket:";
   private static final Pattern TICKET =
       Pattern.compile(TICKET_PREFIX + "\\d{1,18}(,\\d{1,18}){0,99}");
@@ -53,7 +52,8 @@ record ForwardedNext(
 
   /// Forwards the call, and returns the owner's answer without its items if their lease has run
   /// out.
-  QueueLeaseResponse send(ServedQueue queue, NodeId owner, Forward<QueueLeaseResponse> call) {
+  public QueueLeaseResponse send(
+      ServedQueue queue, NodeId owner, Forward<QueueLeaseResponse> call) {
     Duration leaseTimeout = queue.settings().leaseTimeout();
     // A request whose answer is lost silently must be withdrawn before its lease runs out.
     Duration patience = Collections.max(List.of(TIMEOUT_MIN, leaseTimeout.dividedBy(2)));
@@ -69,13 +69,14 @@ record ForwardedNext(
       long endsAt = request.endsAt(field(answer, LASTS_FIELD));
       QueueLeaseResponse.Builder delivered =
           answer.toBuilder().setUnknownFields(UnknownFieldSet.getDefaultInstance());
-      if (endsAt <= now()) {
+      long now = now();
+      if (endsAt <= now) {
         queue.giveBack(lease);
         return delivered.clearItems().build();
       }
-      LeaseHandler.giveBackIfUnanswered(queue, lease, call.context());
-      if (now() - sentAt > SLOW_MICROS) {
-        String left = messages.leftUntil(endsAt);
+      call.context().giveBackIfUnanswered(queue, lease);
+      if (now - sentAt > SLOW_MICROS) {
+        String left = GoDuration.format(Micros.duration(endsAt - now));
         delivered.getItemsBuilderList().forEach(item -> item.setLeaseLeft(left));
       }
       return delivered.build();
@@ -119,7 +120,7 @@ record ForwardedNext(
   // The owner
 
   /// Begins to execute a call, which may have been forwarded.
-  Received receive(RequestContext context) {
+  public Received receive(RequestContext context) {
     return new Received(leases, context, ticket(context), now());
   }
 
@@ -139,20 +140,20 @@ record ForwardedNext(
   /// A call that the owner is executing.
   ///
   /// @param ticket null unless another node has sent the call, and can withdraw it
-  record Received(
+  public record Received(
       ForwardedLeases leases,
       RequestContext context,
       @Nullable LeaseTicket ticket,
       long arrivedAt) {
     /// See [ForwardedLeases#grant].
-    LeaseAnswer grant(ServedQueue queue, LeaseAnswer answer) {
+    public LeaseAnswer grant(ServedQueue queue, LeaseAnswer answer) {
       return ticket == null
           ? answer
           : leases.grant(new NodeId(context.caller().name()), ticket, queue, answer);
     }
 
     /// Names `leased` in the answer, if the answer is for another node.
-    void describe(LeaseAnswer.Leased leased, QueueLeaseResponse.Builder answer) {
+    public void describe(LeaseAnswer.Leased leased, QueueLeaseResponse.Builder answer) {
       if (ticket != null) {
         answer.setUnknownFields(
             UnknownFieldSet.newBuilder()
