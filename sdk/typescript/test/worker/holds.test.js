@@ -64,10 +64,12 @@ for (const [Type, options] of [
   [BatchWorker, { concurrency: 1, batchSize: 1 }],
 ]) {
   test(`a ${Type.name} releases its waiting items after the hold, and starts those of later calls`, async (t) => {
-    const later = {
-      then: (resolve) => until(() => node.outcomes.length > 1).then(() => resolve([{ id: "e", partition: 1 }])),
-    };
-    const node = scripted({ q: [[{ id: "a" }, { id: "b" }, { id: "c" }], later, [{ id: "f" }]] });
+    const released = Promise.withResolvers();
+    t.after(released.resolve);
+    const later = released.promise.then(() => [{ id: "e", partition: 1 }]);
+    const node = scripted({ q: [[{ id: "a" }, { id: "b" }, { id: "c" }], later, [{ id: "f" }]] }, ({ ids }) => {
+      if (ids?.includes("c")) released.resolve();
+    });
 
     const started = await holding(t, node, 5, options, Type);
 
