@@ -132,7 +132,7 @@ services:
 
   # MySQL. Its nodes are found by HAProxy under the same names as PostgreSQL's.
   mysql:
-    image: mysql:8.0
+    image: mysql:8.4
     profiles: [mysql]
     restart: unless-stopped
     # See docs/operations/databases/mysql.md. What is acknowledged is durable by MySQL's defaults.
