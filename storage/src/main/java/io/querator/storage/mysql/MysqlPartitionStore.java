@@ -51,7 +51,10 @@ public final class MysqlPartitionStore extends SqlPartitionStore {
     this.markers = new SqlMarkers(connections.control(), tables.state(), "partition_key", "`key`");
     this.accessLog = new MysqlAccessLog(tables, connections.control());
     this.riskWatch =
-        RiskWatch.start(settings.name(), connections.control(), new MysqlProbe(variables.keySet()));
+        RiskWatch.start(
+            settings.name(),
+            connections.control(),
+            tables.inOtherEngines().addedTo(new MysqlProbe(variables.keySet())));
   }
 
   /// Connects, checks the server, and migrates the schema.
@@ -87,6 +90,7 @@ public final class MysqlPartitionStore extends SqlPartitionStore {
         new MysqlConnector(settings, CONTROL_SILENT_SECONDS, Session.CONTROL::apply);
     try (Connection connection = connector.connect()) {
       Map<String, String> variables = new ServerCheck(settings.name()).check(connection);
+      tables.inOtherEngines().requireNone(connection, settings.name());
       new MysqlSchema(tables).migrate(connection);
       return variables;
     } catch (SQLException e) {

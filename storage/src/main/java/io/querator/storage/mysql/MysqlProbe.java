@@ -67,7 +67,7 @@ final class MysqlProbe implements ServerProbe {
   MysqlProbe(Set<String> known) {
     variables =
         Stream.concat(
-                Stream.of("log_bin"),
+                Stream.of("log_bin", "binlog_storage_engine"),
                 Stream.of(ServerSetting.values()).map(ServerSetting::variable))
             .filter(known::contains)
             .toList();
@@ -86,14 +86,18 @@ final class MysqlProbe implements ServerProbe {
     }
     String sql =
         "SELECT " + String.join(", ", columns) + (withTransaction ? OLDEST_TRANSACTION : "");
+    Map<String, String> status = mariadb ? Map.of() : ServerCheck.status(connection);
     return Query.of(sql)
         .single(
             connection,
-            row -> new Reading(unsafe(row), withCounters ? holder(row, withTransaction) : null));
+            row ->
+                new Reading(
+                    unsafe(row, status), withCounters ? holder(row, withTransaction) : null));
   }
 
-  private Map<ServerSetting, String> unsafe(ResultSet row) throws SQLException {
-    Map<String, String> server = new HashMap<>();
+  private Map<ServerSetting, String> unsafe(ResultSet row, Map<String, String> status)
+      throws SQLException {
+    Map<String, String> server = new HashMap<>(status);
     for (String name : variables) {
       server.put(name, row.getString(name));
     }

@@ -2,6 +2,7 @@ package io.querator.storage.mysql;
 
 import io.querator.storage.ServerSetting;
 import io.querator.storage.StorageException;
+import io.querator.storage.sql.Query;
 import java.sql.Connection;
 import java.sql.ResultSet;
 import java.sql.SQLException;
@@ -10,6 +11,7 @@ import java.util.EnumMap;
 import java.util.HashMap;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -40,7 +42,9 @@ record ServerCheck(String storage) {
   ///   about to be promoted
   Map<String, String> check(Connection connection) throws SQLException {
     Map<String, String> server = variables(connection, "GLOBAL");
-    problem(server).ifPresent(this::refuse);
+    Map<String, String> state = new HashMap<>(server);
+    state.putAll(status(connection));
+    problem(state).ifPresent(this::refuse);
     if (isReadOnly(value(server, "read_only")) || isOn(server, "innodb_read_only")) {
       throw new StorageException.Unavailable(
           "storage " + storage + ": the server is read-only; the url must lead to the primary",
@@ -73,7 +77,16 @@ record ServerCheck(String storage) {
     return variables;
   }
 
-  /// Returns what an operator must change on a server with these global variables, if anything.
+  /// Returns the settings that the server shows as a status, and not as a variable. That needs no
+  /// privilege. Only MySQL 8.0.21 and newer can disable the redo log.
+  static Map<String, String> status(Connection connection) throws SQLException {
+    String name = ServerSetting.INNODB_REDO_LOG_ENABLED.variable();
+    return Query.of("SHOW GLOBAL STATUS LIKE ?", name)
+        .map(connection, _ -> name, row -> row.getString(2));
+  }
+
+  /// Returns what an operator must change on a server with these global variables and this
+  /// [#status], if anything.
   static Optional<String> problem(Map<String, String> server) {
     return topologyProblem(server)
         .or(() -> versionProblem(server))
@@ -143,26 +156,36 @@ record ServerCheck(String storage) {
         .findFirst();
   }
 
-  /// Returns the unsafe settings among these global variables, with their values.
+  /// Returns the unsafe settings among these global variables and this [#status], with their
+  /// values.
   static Map<ServerSetting, String> unsafe(Map<String, String> server) {
     Map<ServerSetting, String> unsafe = new EnumMap<>(ServerSetting.class);
     for (ServerSetting setting : ServerSetting.values()) {
       String value = value(server, setting.variable());
       boolean isUnsafe =
           switch (setting) {
-            case INNODB_FLUSH_LOG_AT_TRX_COMMIT -> !value.equals("1");
+            // MariaDB's value 3 flushes at the prepare too.
+            case INNODB_FLUSH_LOG_AT_TRX_COMMIT -> !value.equals("1") && !value.equals("3");
+            case INNODB_REDO_LOG_ENABLED -> value.equals("OFF");
+            case INNODB_FLUSH_METHOD -> value.equals("nosync") || value.equals("littlesync");
             case INNODB_DOUBLEWRITE ->
                 value.equals("OFF") || value.equals("0") || value.equals("DETECT_ONLY");
-            case SYNC_BINLOG -> isOn(server, "log_bin") && !value.equals("1");
+            case SYNC_BINLOG -> hasBinlogFiles(server) && !value.equals("1");
             case BINLOG_FORMAT -> isOn(server, "log_bin") && value.equals("STATEMENT");
             case MAX_ALLOWED_PACKET -> packetBytes(server) < PACKET_MIN;
-            case FSYNC, FULL_PAGE_WRITES -> false;
+            case FSYNC, FULL_PAGE_WRITES, UNLOGGED_TABLE, TABLE_ENGINE -> false;
           };
       if (isUnsafe) {
         unsafe.put(setting, value);
       }
     }
     return unsafe;
+  }
+
+  /// MariaDB 12.3 can keep its binary log in InnoDB, whose redo log then makes it durable.
+  private static boolean hasBinlogFiles(Map<String, String> server) {
+    return isOn(server, "log_bin")
+        && !value(server, "binlog_storage_engine").equalsIgnoreCase("innodb");
   }
 
   /// Returns a problem if the requested session settings did not take effect.
@@ -195,7 +218,8 @@ record ServerCheck(String storage) {
     return value.equals("ON") || value.equals("1");
   }
 
+  /// A variable that is not set can be null.
   private static String value(Map<String, String> variables, String name) {
-    return variables.getOrDefault(name, "");
+    return Objects.requireNonNullElse(variables.get(name), "");
   }
 }

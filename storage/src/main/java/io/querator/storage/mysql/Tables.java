@@ -1,6 +1,9 @@
 package io.querator.storage.mysql;
 
 import io.querator.storage.PartitionKey;
+import io.querator.storage.ServerSetting;
+import io.querator.storage.sql.Query;
+import io.querator.storage.sql.UnsafeTables;
 
 /// The qualified table names in a database, whose name must already be validated.
 record Tables(String database) {
@@ -47,6 +50,18 @@ record Tables(String database) {
   /// The items of one partition.
   String items(PartitionKey key) {
     return qualified("q_" + key);
+  }
+
+  /// Finds those of these tables that are not in InnoDB. The database may have other tables too.
+  UnsafeTables inOtherEngines() {
+    String sql =
+        """
+        SELECT CONCAT(table_schema, '.', table_name) FROM information_schema.tables
+        WHERE table_schema = ? AND engine <> 'InnoDB' AND table_name REGEXP
+          '^(q_[a-z2-7]{13}|fence|lease|key|due|low_water|state|queue|access|access_use|schema_version)$'
+        ORDER BY 1 LIMIT 1
+        """;
+    return new UnsafeTables(ServerSetting.TABLE_ENGINE, Query.of(sql, database));
   }
 
   /// `key` is a reserved word, and a name of a database may have a `-` in it.

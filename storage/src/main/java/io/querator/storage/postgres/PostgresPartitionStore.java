@@ -55,7 +55,11 @@ public final class PostgresPartitionStore extends SqlPartitionStore {
     this.tables = tables;
     this.publications = publications;
     this.control = connections.control();
-    this.riskWatch = RiskWatch.start(settings.name(), control, new PostgresProbe(tables.schema()));
+    this.riskWatch =
+        RiskWatch.start(
+            settings.name(),
+            control,
+            tables.unlogged().addedTo(new PostgresProbe(tables.schema())));
   }
 
   /// Connects, checks the server, and migrates the schema.
@@ -134,9 +138,10 @@ public final class PostgresPartitionStore extends SqlPartitionStore {
       try (Connection connection =
           new PostgresConnector(settings, CONTROL_SILENT_SECONDS).connect()) {
         new ServerCheck(settings).check(connection);
+        Tables tables = new Tables(settings.schema());
+        tables.unlogged().requireNone(connection, settings.name());
         publications.checkBeforeSetup(connection);
         new PostgresSchema(settings.schema()).migrate(connection);
-        Tables tables = new Tables(settings.schema());
         new ReplicaIdentity(tables).ensure(connection);
         new ItemView(tables).ensure(connection);
       }

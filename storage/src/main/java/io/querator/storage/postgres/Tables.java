@@ -1,6 +1,9 @@
 package io.querator.storage.postgres;
 
 import io.querator.storage.PartitionKey;
+import io.querator.storage.ServerSetting;
+import io.querator.storage.sql.Query;
+import io.querator.storage.sql.UnsafeTables;
 
 /// The qualified table names in a schema, whose name must already be validated.
 record Tables(String schema) {
@@ -55,5 +58,17 @@ record Tables(String schema) {
   /// The items of one partition, without the schema.
   static String itemsName(PartitionKey key) {
     return ITEMS_PREFIX + key;
+  }
+
+  /// Finds those of these tables that are unlogged. The schema may have other tables too.
+  UnsafeTables unlogged() {
+    String sql =
+        """
+        SELECT nspname || '.' || relname FROM pg_class c JOIN pg_namespace n ON n.oid = relnamespace
+        WHERE nspname = ? AND relpersistence = 'u'
+          AND relname ~ '^(q_[a-z2-7]{13}|fence|lease|key|low_water|state|queue|access|access_use|schema_version)$'
+        ORDER BY 1 LIMIT 1
+        """;
+    return new UnsafeTables(ServerSetting.UNLOGGED_TABLE, Query.of(sql, schema));
   }
 }

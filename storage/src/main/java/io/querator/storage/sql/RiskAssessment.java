@@ -25,9 +25,11 @@ final class RiskAssessment {
 
   private static final long MANY_ROWS = 500_000;
 
-  /// The settings that have been unsafe in every reading. The start has accepted them, as it does
-  /// on a file system or at a provider that makes them unnecessary.
-  private final Set<ServerSetting> accepted = EnumSet.allOf(ServerSetting.class);
+  /// The settings that a start accepts, because a file system or a provider can make them
+  /// unnecessary, and that have been unsafe in every reading.
+  private final Set<ServerSetting> accepted =
+      EnumSet.of(
+          ServerSetting.FSYNC, ServerSetting.FULL_PAGE_WRITES, ServerSetting.INNODB_DOUBLEWRITE);
 
   private @Nullable String holderId;
   private long holderSinceNanos;

@@ -26,8 +26,6 @@ public interface ServerProbe {
   /// @param cause has no changing numbers, so that `doctor` merges the findings of all nodes
   record Holder(String id, Duration age, long deadRows, String cause, String remedy) {}
 
-  /// Runs exactly one query.
-  ///
   /// @param privileged whether to read views that the node's user may be denied
   Reading read(Connection connection, boolean privileged) throws SQLException;
 }

@@ -43,6 +43,19 @@ final class ServerCheckTest {
   }
 
   @Test
+  void takesTheDurableModesOfMariadb() {
+    assertFine("innodb_flush_log_at_trx_commit", "3");
+    assertFine("binlog_storage_engine", "innodb", "sync_binlog", "0");
+    assertRefused("sync_binlog is 0", "binlog_storage_engine", "", "sync_binlog", "0");
+    assertRefused(
+        "innodb_flush_log_at_trx_commit is 2",
+        "binlog_storage_engine",
+        "innodb",
+        "innodb_flush_log_at_trx_commit",
+        "2");
+  }
+
+  @Test
   void refusesUnsafeTopologiesByName() {
     assertRefused("Galera", "wsrep_on", "ON");
     assertRefused(
@@ -63,6 +76,9 @@ final class ServerCheckTest {
     assertRefused("set binlog_format = ROW", "binlog_format", "STATEMENT");
     assertRefused("set sync_binlog = 1", "sync_binlog", "0");
     assertRefused("set innodb_flush_log_at_trx_commit = 1", "innodb_flush_log_at_trx_commit", "2");
+    assertRefused("ENABLE INNODB REDO_LOG", "innodb_redo_log_enabled", "OFF");
+    assertRefused("set innodb_flush_method = O_DIRECT", "innodb_flush_method", "nosync");
+    assertRefused("set innodb_flush_method = O_DIRECT", "innodb_flush_method", "littlesync");
     assertRefused("set max_allowed_packet = 256M", "max_allowed_packet", "16777216");
   }
 

@@ -42,6 +42,13 @@ final class RiskAssessmentTest {
   }
 
   @Test
+  void reportsAtOnceWhatNoStartAccepts() {
+    ServerSetting redoLog = ServerSetting.INNODB_REDO_LOG_ENABLED;
+
+    assertThat(unsafe(Map.of(redoLog, "OFF"))).containsExactly(redoLog.risk("OFF"));
+  }
+
+  @Test
   void reportsASnapshotAfterAnHour() {
     assertThat(held(100, "a", 0, 10)).isEmpty();
     assertThat(held(3_699, "a", 0, 499_999)).isEmpty();

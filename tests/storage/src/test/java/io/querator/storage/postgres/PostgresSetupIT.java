@@ -7,6 +7,7 @@ import static io.querator.storage.Samples.puts;
 import static io.querator.storage.Samples.state;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.awaitility.Awaitility.await;
 
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
 import io.querator.storage.Async;
@@ -18,6 +19,7 @@ import io.querator.storage.Counting;
 import io.querator.storage.Epoch;
 import io.querator.storage.OpenResult.Opened;
 import io.querator.storage.PartitionKey;
+import io.querator.storage.ServerSetting;
 import io.querator.storage.SetupRisk;
 import io.querator.storage.StorageException;
 import io.querator.storage.TestPostgres;
@@ -26,6 +28,8 @@ import io.querator.storage.item.ItemHead;
 import io.querator.storage.item.Position;
 import io.querator.storage.item.PositionRange;
 import io.querator.storage.item.StoredItem;
+import io.querator.storage.postgres.check.PostgresProbe;
+import io.querator.storage.sql.ServerProbe;
 import io.querator.storage.state.JobFormatMark;
 import java.sql.Connection;
 import java.sql.ResultSet;
@@ -115,6 +119,31 @@ final class PostgresSetupIT {
     PartitionKey key = new PartitionKey(bits);
     store.create(key);
     return (Opened) store.open(Map.of(key, Epoch.NONE), claim(1)).getFirst();
+  }
+
+  @Test
+  void reportsAndRefusesItsOwnUnloggedTables() throws SQLException {
+    PostgresSettings settings = as(role(), true);
+    open(settings).close();
+    execute("CREATE UNLOGGED TABLE querator.application (n int)");
+    try (PostgresPartitionStore store = open(settings);
+        Connection node = new PostgresConnector(settings, 60).connect()) {
+      String table = new Tables("querator").items(partition(store, 1).key());
+      ServerProbe probe = new Tables("querator").unlogged().addedTo(new PostgresProbe("querator"));
+
+      execute("ALTER TABLE " + table + " SET UNLOGGED");
+
+      await()
+          .pollInterval(Duration.ofMillis(1))
+          .until(() -> probe.read(node, true).unsafe().containsValue(table));
+      assertThatThrownBy(() -> open(settings))
+          .isInstanceOf(StorageException.Corrupt.class)
+          .hasMessageContaining(table + " is unlogged");
+
+      execute(ServerSetting.UNLOGGED_TABLE.risk(table).remedy().split("`", -1)[1]);
+
+      assertThat(probe.read(node, true).unsafe()).doesNotContainKey(ServerSetting.UNLOGGED_TABLE);
+    }
   }
 
   @Test
