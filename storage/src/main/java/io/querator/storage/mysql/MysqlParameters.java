@@ -15,7 +15,7 @@ final class MysqlParameters {
       new ParameterTable(new Tls.Habits(Tls.Mode.REQUIRE, Tls.Mode.DISABLE, Tls.Mode.VERIFY_CA))
           .passedOver(
               """
-              charset characterEncoding characterSetResults useUnicode collation connectionCollation
+              characterEncoding characterSetResults useUnicode collation connectionCollation
               customCharsetMapping passwordCharacterEncoding
               serverTimezone connectionTimeZone forceConnectionTimeZoneToSession preserveInstants
               useTimezone useLegacyDatetimeCode useJDBCCompliantTimezoneShift
@@ -72,8 +72,8 @@ final class MysqlParameters {
               "allowMultiQueries", Set.of("true"), "a turn is one packet of several statements")
           .granted("readOnlyPropagatesToServer readOnly", Set.of("false"), "the storage writes")
           .refused("ssl-cert ssl-key sslidentity sslpassword", CLIENT_CERTIFICATE)
-          .refused("ssl-capath ssl-crl ssl-crlpath", "name a file with certificates by sslrootcert")
-          .refused("socket unix_socket localSocket pipe", "the database is reached by TCP only");
+          .refused(
+              "ssl-capath ssl-crl ssl-crlpath", "name a file with certificates by sslrootcert");
 
   private MysqlParameters() {}
 }

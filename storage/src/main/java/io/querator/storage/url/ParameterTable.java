@@ -41,7 +41,8 @@ public final class ParameterTable {
     }
   }
 
-  /// Parameters of Prisma, Rails, Django, SQLAlchemy, Node.js and Go drivers, and hosted poolers.
+  /// Parameters of Prisma, Rails, Django, SQLAlchemy, Symfony, Node.js and Go drivers, and hosted
+  /// poolers.
   private static final String OTHER_TOOLS =
       """
       schema connection_limit pool_timeout pgbouncer statement_cache_size socket_timeout
@@ -55,6 +56,7 @@ public final class ParameterTable {
       pool_health_check_period default_query_exec_mode statement_cache_capacity
       description_cache_capacity binary_parameters parseTime loc multiStatements interpolateParams
       max_connections min_connections workaround supa uselibpqcompat timezone
+      serverVersion charset
       """;
 
   /// Driver properties that configure which CAs are trusted.

@@ -2,8 +2,10 @@ package io.querator.storage.url;
 
 import static java.util.Objects.requireNonNull;
 
+import java.util.Arrays;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -37,6 +39,17 @@ public record UrlParts(
 
   private static final Pattern HOST =
       Pattern.compile("(?:[^\\s:/?#@%\\[\\]]*|\\[[0-9A-Fa-f:.]+(?:%[\\w.-]+)?])(?::(\\d{1,5}))?");
+
+  private static final String NO_SOCKETS =
+      "Unix sockets are not supported, so name the server as host:port";
+
+  /// A path in place of a host: `%2Frun%2Fpostgresql`, `unix(/run/mysqld.sock)` or
+  /// `(/run/mysqld.sock)`.
+  private static final Pattern SOCKET_HOST = Pattern.compile("(?i)%2F.*|(?:unix)?\\((?:%2F.*)?");
+
+  /// The parameters with which other tools name a socket, in their [ParameterTable#folded] form.
+  private static final Set<String> SOCKET_PARAMETERS =
+      Set.of("socket", "socketpath", "unixsocket", "unixsock", "localsocket", "pipe");
 
   private static final int PORT_MAX = 65_535;
 
@@ -84,6 +97,9 @@ public record UrlParts(
     if (path.contains("@")) {
       throw new IllegalArgumentException(ENCODE);
     }
+    if (namesSocket(hosts, parameters)) {
+      throw new IllegalArgumentException("the url of the database names a socket; " + NO_SOCKETS);
+    }
     checkHosts(hosts, rest.indexOf('@', authority.length()) >= 0);
     return new UrlParts(
         scheme(matcher),
@@ -95,10 +111,19 @@ public record UrlParts(
         parameters);
   }
 
+  private static boolean namesSocket(String hosts, Map<String, String> parameters) {
+    return Arrays.stream(hosts.split(",", -1)).anyMatch(SOCKET_HOST.asMatchPredicate())
+        || parameters.getOrDefault("host", "").startsWith("/")
+        || parameters.keySet().stream()
+            .map(ParameterTable::folded)
+            .anyMatch(SOCKET_PARAMETERS::contains);
+  }
+
   /// @param later whether an `@` follows, in which case `hosts` may really be part of a password
   private static void checkHosts(String hosts, boolean later) {
     if (hosts.isEmpty()) {
-      throw new IllegalArgumentException(later ? ENCODE : "the url of the database names no host");
+      throw new IllegalArgumentException(
+          later ? ENCODE : "the url of the database names no host; " + NO_SOCKETS);
     }
     for (String host : hosts.split(",", -1)) {
       Matcher matcher = HOST.matcher(host);

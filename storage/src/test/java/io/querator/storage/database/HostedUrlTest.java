@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException
 import java.time.Duration;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /// URLs as hosting companies and the documents of other tools show them.
 final class HostedUrlTest {
@@ -33,6 +34,9 @@ final class HostedUrlTest {
         "postgres://h/db?keepalives=1&replication=false&connect_timeout=-1 | keepalives",
         "jdbc:postgresql://h/db?targetServerType=preferSecondary&service=s | service",
         "postgresql+psycopg2://u:p@h/db?client_encoding=utf8 | +psycopg2",
+        "postgresql://app:p@127.0.0.1:5432/app?serverVersion=16&charset=utf8 | charset, serverVersion",
+        "mysql://app:p@127.0.0.1:3306/app?serverVersion=10.11.2-MariaDB&charset=utf8mb4 | charset, serverVersion",
+        "mongodb://h/app?serverVersion=16&charset=utf8 | charset, serverVersion",
         "postgres://u:p@h/db?pool=5&prepared_statements=false | pool, prepared_statements",
         "postgres://u%40server:p@server.postgres.database.azure.com/db?sslmode=verify-full&sslrootcert=system"
             + " | ''",
@@ -71,7 +75,6 @@ final class HostedUrlTest {
         "mysql://h/d?autocommit=false | a transaction of its own",
         "mysql://h/d?allowMultiQueries=false | one packet of several statements",
         "mysql://h/d?ssl-cert=/c.pem&ssl-key=/k.pem | keyStore",
-        "mysql://h/d?socket=/run/mysqld.sock | by TCP only",
         "mongodb://h/d?w=0 | journals of a majority",
         "mongodb://h/d?w=1 | journals of a majority",
         "mongodb://h/d?journal=false | journals of a majority",
@@ -81,5 +84,30 @@ final class HostedUrlTest {
     assertThatIllegalArgumentException()
         .isThrownBy(() -> Database.check(settings(url)))
         .withMessageContaining(reason);
+  }
+
+  @ParameterizedTest
+  @ValueSource(
+      strings = {
+        "postgresql:///db",
+        "postgresql:///db?host=/var/run/postgresql",
+        "postgresql://u:secret@/db?host=%2Fcloudsql%2Fproject%3Aregion%3Ainstance",
+        "postgresql://u:secret@localhost/db?host=/var/run/postgresql",
+        "postgresql://u@:5432/db?host=/tmp",
+        "postgresql://u:secret@%2Fvar%2Frun%2Fpostgresql:5432/db",
+        "postgresql+pg8000://u:secret@/db?unix_sock=/tmp/.s.PGSQL.5432",
+        "mysql://u:secret@localhost/db?socket=/run/mysqld.sock",
+        "mysql://u:secret@localhost/db?socketPath=/run/mysqld.sock",
+        "mysql+pymysql://u:secret@/db?unix_socket=/run/mysqld.sock",
+        "mysql://u:secret@unix(/run/mysqld.sock)/db",
+        "mysql://u:secret@(/run/mysqld.sock)/db",
+        "jdbc:mariadb://localhost/db?localSocket=/run/mysqld.sock",
+        "mongodb://u:secret@%2Ftmp%2Fmongodb-27017.sock/db",
+      })
+  void isRefusedForAUnixSocket(String url) {
+    assertThatIllegalArgumentException()
+        .isThrownBy(() -> Database.check(settings(url)))
+        .withMessageContaining("Unix sockets are not supported")
+        .withMessageNotContaining("secret");
   }
 }
