@@ -62,6 +62,7 @@ final class ServerCheck {
           "the server is a standby in recovery; the url must lead to the primary", null);
     }
     ReadOnlySetting.requireWritable(connection, settings.name());
+    checkSessionsAreVisible(connection);
     if (!fsync) {
       log.atWarn()
           .addKeyValue("storage", settings.name())
@@ -76,6 +77,18 @@ final class ServerCheck {
     if (!settings.preparedStatements()) {
       checkTransactions(connection);
     }
+  }
+
+  /// Each new connection looks for stalled commits there, and a takeover for blocking sessions.
+  private void checkSessionsAreVisible(Connection connection) throws SQLException {
+    String sql =
+        "SELECT quote_ident(current_user) WHERE NOT has_any_column_privilege('pg_stat_activity', 'SELECT')";
+    Query.of(sql)
+        .optional(connection, row -> row.getString(1))
+        .ifPresent(role ->
+            refuse(
+                "the node's role may not read pg_stat_activity; in this database, run GRANT SELECT ON pg_stat_activity TO "
+                    + role));
   }
 
   /// Rejects a pooler in statement mode, which does not allow transactions.

@@ -23,6 +23,9 @@ public final class PostgresProbe implements ServerProbe {
   /// A transaction that has written, in any database, is the `xmin` of every later snapshot, and so
   /// it ranks before those. Vacuum ignores the snapshots of other databases and of other vacuums. A
   /// slot's `catalog_xmin` affects only the system catalogs.
+  ///
+  /// A parallel worker of a vacuum has the snapshot, user and application of its leader. It is
+  /// recognised by those, because `leader_pid` is hidden from other roles.
   private static final String OLDEST_HOLDER =
       """
       SELECT xid::text, kind, name, usename, application, since FROM (
@@ -31,8 +34,10 @@ public final class PostgresProbe implements ServerProbe {
         UNION ALL SELECT xmin, 2, 'slot', quote_literal(slot_name), '', '', NULL FROM pg_replication_slots
         UNION ALL SELECT backend_xmin, 3, CASE WHEN datid IS NULL THEN 'standby' ELSE 'session' END, pid::text,
           usename, application_name, xact_start
-        FROM pg_stat_activity WHERE (datid IS NULL OR datname = current_database()) AND pid <> pg_backend_pid()
-          AND pid NOT IN (SELECT pid FROM pg_stat_progress_vacuum)
+        FROM pg_stat_activity a WHERE (datid IS NULL OR datname = current_database()) AND pid <> pg_backend_pid()
+          AND NOT EXISTS (SELECT FROM pg_stat_progress_vacuum JOIN pg_stat_activity v USING (pid)
+            WHERE (v.datid, v.backend_xmin, v.usesysid, v.application_name)
+              IS NOT DISTINCT FROM (a.datid, a.backend_xmin, a.usesysid, a.application_name))
       ) AS holders (xid, rank, kind, name, usename, application, since)
       WHERE age(xid) > 0 ORDER BY age(xid) DESC, rank, since, name LIMIT 1
       """;

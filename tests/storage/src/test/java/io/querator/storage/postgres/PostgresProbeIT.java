@@ -2,8 +2,10 @@ package io.querator.storage.postgres;
 
 import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.catchThrowable;
 import static org.awaitility.Awaitility.await;
 
+import io.querator.storage.Async;
 import io.querator.storage.ReplicatedPostgres;
 import io.querator.storage.Replication;
 import io.querator.storage.ServerSetting;
@@ -16,6 +18,7 @@ import io.querator.storage.sql.ServerProbe.Holder;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.time.Duration;
+import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 
@@ -69,6 +72,40 @@ final class PostgresProbeIT {
       execute(admin, SNAPSHOT);
 
       awaitHolder(node, "Session " + pid(other) + " ");
+    }
+  }
+
+  @Test
+  void skipsTheWorkersOfAParallelVacuum() throws SQLException {
+    try (TestPostgresServer server = TestPostgres.ownServer();
+        Connection admin = server.database().connect();
+        Connection node = plainRole(server.database()).connect();
+        Connection vacuum = server.database().connect()) {
+      // The table is small and its indexes are large, so a throttled vacuum stays in the indexes.
+      execute(
+          admin,
+          """
+          CREATE TABLE t WITH (autovacuum_enabled = off) AS SELECT generate_series(1, 600) AS n;
+          CREATE INDEX ON t (repeat(md5(n::text), 10)) WITH (fillfactor = 10);
+          CREATE INDEX ON t (repeat(md5(n::text), 11)) WITH (fillfactor = 10);
+          DELETE FROM t WHERE n % 2 = 0
+          """);
+      execute(
+          vacuum,
+          "SET min_parallel_index_scan_size = 0; SET vacuum_cost_delay = 100; SET vacuum_cost_limit = 1");
+      CompletableFuture<?> running =
+          Async.supply(() -> catchThrowable(() -> execute(vacuum, "VACUUM (PARALLEL 1) t")));
+      Query worker =
+          Query.of(
+              "SELECT FROM pg_stat_activity WHERE backend_type = 'parallel worker' AND backend_xmin IS NOT NULL");
+      await().until(() -> worker.exists(admin));
+      execute(admin, WRITE);
+
+      await().until(() -> holder(node) == null);
+
+      assertThat(worker.exists(admin)).isTrue();
+      execute(admin, "SELECT pg_cancel_backend(pid) FROM pg_stat_progress_vacuum");
+      running.join();
     }
   }
 

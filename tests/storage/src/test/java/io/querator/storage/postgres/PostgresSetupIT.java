@@ -147,6 +147,22 @@ final class PostgresSetupIT {
   }
 
   @Test
+  void namesTheMissingPrivilegeToSeeSessions() throws SQLException {
+    String role = role();
+    String grant = "GRANT SELECT ON pg_stat_activity TO " + role;
+    execute("REVOKE SELECT ON pg_stat_activity FROM PUBLIC");
+
+    assertThatThrownBy(() -> open(as(role, true)))
+        .isInstanceOf(StorageException.Corrupt.class)
+        .hasMessageEndingWith(grant);
+
+    execute(grant);
+    try (PostgresPartitionStore store = open(as(role, true))) {
+      assertThat(store.claim(partition(store, 1).key())).isPresent();
+    }
+  }
+
+  @Test
   void manyMayStartAtOnce() {
     List<CompletableFuture<PostgresPartitionStore>> starts =
         IntStream.range(0, 6)
