@@ -12,6 +12,8 @@ import org.postgresql.util.PSQLException;
 import org.postgresql.util.ServerErrorMessage;
 
 /// Classifies driver and server errors by SQLSTATE. See appendix A of the PostgreSQL manual.
+///
+/// The server translates its messages and their severities, so only the texts of poolers are read.
 final class PostgresErrors implements SqlErrors {
   private static final String LOCK_NOT_AVAILABLE = "55P03";
   private static final String QUERY_CANCELED = "57014";
@@ -19,10 +21,12 @@ final class PostgresErrors implements SqlErrors {
   private static final String DUPLICATE_PREPARED_STATEMENT = "42P05";
   static final String UNDEFINED_TABLE = "42P01";
   private static final String UNIQUE_VIOLATION = "23505";
-  private static final String INVALID_PASSWORD = "28P01";
   private static final String TOO_MANY_CONNECTIONS = "53300";
   static final String READ_ONLY = "25006";
   static final String COMPLETION_UNKNOWN = "40003";
+
+  /// Proxies use this code when they lose their server, which may have committed.
+  private static final String INTERNAL_ERROR = "XX000";
 
   /// Poolers use this code for all their errors. PostgreSQL uses it only for real protocol
   /// violations, which the driver does not commit.
@@ -40,12 +44,15 @@ final class PostgresErrors implements SqlErrors {
 
   @Override
   public Meaning meaning(SQLException error) {
+    if (hasEndedSession(error)) {
+      return Meaning.UNKNOWN;
+    }
     String state = state(error);
     return switch (state) {
       case QUERY_CANCELED, LOCK_NOT_AVAILABLE -> Meaning.NOT_EXECUTED;
       case UNDEFINED_TABLE -> Meaning.NO_TABLE;
       case READ_ONLY -> Meaning.WRONG_SERVER;
-      case COMPLETION_UNKNOWN -> Meaning.UNKNOWN;
+      case COMPLETION_UNKNOWN, INTERNAL_ERROR -> Meaning.UNKNOWN;
       default -> byClass(error, state);
     };
   }
@@ -55,8 +62,8 @@ final class PostgresErrors implements SqlErrors {
       case "22", "23" -> Meaning.DATA;
       case "54" -> isWraparound(error) ? Meaning.NOT_EXECUTED : Meaning.TOO_LARGE;
       case "40", "53", "55" -> Meaning.NOT_EXECUTED;
-      case "08", "57", "58" -> Meaning.UNKNOWN;
-      case "25", "28", "26", "42", "0A", "3D", "3F", "XX" ->
+      case "08", "28", "3D", "57", "58" -> Meaning.UNKNOWN;
+      case "25", "26", "42", "0A", "3F", "XX" ->
           isFromServer(error) ? Meaning.SETUP : Meaning.UNKNOWN;
       default -> Meaning.UNKNOWN;
     };
@@ -77,11 +84,21 @@ final class PostgresErrors implements SqlErrors {
         : "";
   }
 
-  /// Whether the server itself sent this error, and aborted only the statement and not the session.
+  /// Whether the server has closed the connection after this error, as it does after the severities
+  /// `FATAL` and `PANIC`. The driver then adds an error of its own to the server's.
+  private static boolean hasEndedSession(SQLException error) {
+    for (SQLException next = error.getNextException();
+        next != null;
+        next = next.getNextException()) {
+      if (state(next).startsWith("08")) {
+        return true;
+      }
+    }
+    return false;
+  }
+
   private static boolean isFromServer(SQLException error) {
-    return error instanceof PSQLException e
-        && e.getServerErrorMessage() instanceof ServerErrorMessage message
-        && "ERROR".equals(message.getSeverity());
+    return error instanceof PSQLException e && e.getServerErrorMessage() != null;
   }
 
   @Override
@@ -115,9 +132,10 @@ final class PostgresErrors implements SqlErrors {
         && routine(error).equals("InitializeSessionUserId");
   }
 
-  /// Poolers and token-based logins use other codes than PostgreSQL's own password check.
+  /// Logins by PAM, LDAP or a token have another code of the same class, and poolers have their
+  /// own.
   boolean isWrongPassword(SQLException error) {
-    return state(error).equals(INVALID_PASSWORD) || text(error).contains("authentication failed");
+    return state(error).startsWith("28") || text(error).contains("authentication failed");
   }
 
   /// Whether a login failure looks like a pooler's rejection of the startup options.

@@ -69,6 +69,18 @@ final class PostgresErrorsTest {
   }
 
   @Test
+  void readsNoTranslatedText() {
+    SQLException denied = new PSQLException(new ServerErrorMessage("SFEHLER\0C42501\0Mnein\0"));
+    SQLException login =
+        new PSQLException(
+            new ServerErrorMessage("SFATAL\0C28000\0MPAM-Authentifizierung fehlgeschlagen\0"));
+
+    assertThat(PostgresDialect.ERRORS.meaning(denied)).isEqualTo(SETUP);
+    assertThat(PostgresDialect.ERRORS.meaning(login)).isEqualTo(UNKNOWN);
+    assertThat(PostgresDialect.ERRORS.isWrongPassword(login)).isTrue();
+  }
+
+  @Test
   void namesTheSettingForAPooler() {
     StorageException exception =
         PostgresDialect.ERRORS.exception("cannot read items", fromServer("26000", "ERROR"));

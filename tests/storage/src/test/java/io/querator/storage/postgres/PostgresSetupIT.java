@@ -7,6 +7,7 @@ import static io.querator.storage.Samples.puts;
 import static io.querator.storage.Samples.state;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.assertj.core.api.Assertions.catchThrowableOfType;
 import static org.awaitility.Awaitility.await;
 
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
@@ -29,7 +30,9 @@ import io.querator.storage.item.Position;
 import io.querator.storage.item.PositionRange;
 import io.querator.storage.item.StoredItem;
 import io.querator.storage.postgres.check.PostgresProbe;
+import io.querator.storage.sql.Query;
 import io.querator.storage.sql.ServerProbe;
+import io.querator.storage.sql.SqlErrors;
 import io.querator.storage.state.JobFormatMark;
 import java.sql.Connection;
 import java.sql.ResultSet;
@@ -159,6 +162,24 @@ final class PostgresSetupIT {
     execute(grant);
     try (PostgresPartitionStore store = open(as(role, true))) {
       assertThat(store.claim(partition(store, 1).key())).isPresent();
+    }
+  }
+
+  /// A server that panics in a commit reports its full disk with the code of a harmless error.
+  @ParameterizedTest
+  @ValueSource(strings = {"insufficient_privilege", "disk_full"})
+  void knowsNoOutcomeAfterAnErrorThatEndsTheSession(String condition) throws SQLException {
+    Query failing = Query.of("DO $$ BEGIN RAISE " + condition + "; END $$");
+    try (Connection connection = database.connect()) {
+      SQLException error =
+          catchThrowableOfType(SQLException.class, () -> failing.execute(connection));
+      Query.of("SET exit_on_error = on").execute(connection);
+      SQLException fatal =
+          catchThrowableOfType(SQLException.class, () -> failing.execute(connection));
+
+      assertThat(fatal.getSQLState()).isEqualTo(error.getSQLState());
+      assertThat(PostgresDialect.ERRORS.meaning(error)).isNotEqualTo(SqlErrors.Meaning.UNKNOWN);
+      assertThat(PostgresDialect.ERRORS.meaning(fatal)).isEqualTo(SqlErrors.Meaning.UNKNOWN);
     }
   }
 
