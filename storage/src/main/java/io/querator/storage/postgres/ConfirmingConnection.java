@@ -34,7 +34,8 @@ final class ConfirmingConnection {
               arguments != null
                   && arguments[0] instanceof String sql
                   && sql.endsWith(Session.DURABLE);
-          Connection durable = isDurable ? connection : PrefixedConnection.wrap(connection, PREFIX);
+          Connection durable =
+              isDurable ? connection : PrefixedConnection.wrap(connection, () -> PREFIX);
           return switch (call(durable, method, arguments)) {
             case PreparedStatement statement -> wrap(PreparedStatement.class, statement);
             case Statement statement -> wrap(Statement.class, statement);

@@ -22,7 +22,7 @@ final class PostgresConnector implements Connector {
   private final SqlLogins logins;
   private final int socketTimeoutMillis;
   private final boolean ownSessions;
-  private final List<String> opening;
+  private final PoolerPrefix prefix;
   private final Driver driver = new Driver();
 
   /// @param silentSeconds the read timeout, or 0 for none
@@ -34,7 +34,7 @@ final class PostgresConnector implements Connector {
   /// @param session the server settings under which statements run
   PostgresConnector(
       PostgresSettings settings, Hosts hosts, int silentSeconds, Map<String, String> session) {
-    this.opening = Session.opening(Session.READ_COMMITTED, session);
+    this.prefix = new PoolerPrefix(session);
     this.url = PostgresUrl.parse(settings.url());
     this.hosts = hosts;
     this.properties = Session.properties(settings, silentSeconds, session);
@@ -60,7 +60,16 @@ final class PostgresConnector implements Connector {
   @Override
   public Connection connect() throws SQLException {
     Connection connection = hosts.connect(this::connect);
-    return ownSessions ? connection : PrefixedConnection.wrap(connection, opening);
+    if (ownSessions) {
+      return connection;
+    }
+    try {
+      prefix.readDefault(connection);
+      return PrefixedConnection.wrap(connection, prefix);
+    } catch (SQLException e) {
+      connection.close();
+      throw e;
+    }
   }
 
   /// Connects for a caller that configures each of its transactions itself.

@@ -27,8 +27,7 @@ final class PostgresCountQuery implements CountQuery {
     settings.put("idle_in_transaction_session_timeout", "1min");
     settings.put("plan_cache_mode", "force_custom_plan");
     settings.put("enable_seqscan", "on");
-    return "SET TRANSACTION READ ONLY;"
-        + String.join("", Session.opening("repeatable read", settings));
+    return "SET LOCAL transaction_read_only = on;" + Session.opening("repeatable read", settings);
   }
 
   /// The query for the settings takes the snapshot, and the last one checks that the table exists.

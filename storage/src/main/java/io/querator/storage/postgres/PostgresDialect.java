@@ -69,7 +69,7 @@ final class PostgresDialect implements SqlDialect {
   public Connection withTimeout(Connection connection, Duration timeout) {
     String setting =
         "SELECT set_config('statement_timeout', '" + timeout.toMillis() + "ms', true);";
-    return PrefixedConnection.wrap(connection, List.of(setting));
+    return PrefixedConnection.wrap(connection, () -> List.of(setting));
   }
 
   @Override

@@ -25,6 +25,9 @@ final class PostgresErrors implements SqlErrors {
   static final String READ_ONLY = "25006";
   static final String COMPLETION_UNKNOWN = "40003";
 
+  /// A transaction has asked for another isolation level after its first query, see [PoolerPrefix].
+  static final String ISOLATION_TOO_LATE = "25001";
+
   /// Proxies use this code when they lose their server, which may have committed.
   private static final String INTERNAL_ERROR = "XX000";
 
@@ -49,7 +52,7 @@ final class PostgresErrors implements SqlErrors {
     }
     String state = state(error);
     return switch (state) {
-      case QUERY_CANCELED, LOCK_NOT_AVAILABLE -> Meaning.NOT_EXECUTED;
+      case QUERY_CANCELED, LOCK_NOT_AVAILABLE, ISOLATION_TOO_LATE -> Meaning.NOT_EXECUTED;
       case UNDEFINED_TABLE -> Meaning.NO_TABLE;
       case READ_ONLY -> Meaning.WRONG_SERVER;
       case COMPLETION_UNKNOWN, INTERNAL_ERROR -> Meaning.UNKNOWN;

@@ -161,7 +161,7 @@ public final class PostgresOutbox implements OutboxDialect {
 
   @Override
   public void begin(Connection connection) throws SQLException {
-    Query.of("SET TRANSACTION ISOLATION LEVEL READ COMMITTED;" + ON_PRIMARY + SETTINGS)
+    Query.of("SET LOCAL transaction_isolation = 'read committed';" + ON_PRIMARY + SETTINGS)
         .execute(connection);
   }
 

@@ -201,8 +201,7 @@ final class PostgresSchema {
     }
     connection.setAutoCommit(false);
     try {
-      execute(
-          connection, String.join("", Session.opening(Session.READ_COMMITTED, Session.required())));
+      execute(connection, Session.opening(Session.READ_COMMITTED, Session.required()));
       lock(connection);
       createVersions(connection);
       migrateFrom(connection, version(connection));

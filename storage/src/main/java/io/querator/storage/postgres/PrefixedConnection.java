@@ -19,18 +19,24 @@ import org.jspecify.annotations.Nullable;
 /// sends them all in one round trip and one transaction, and the settings end with that
 /// transaction. A caller that begins an explicit transaction must apply its own settings.
 final class PrefixedConnection implements InvocationHandler {
-  private final Connection connection;
-  private final String prefix;
-  private final int prefixStatements;
+  @FunctionalInterface
+  interface Prefix {
+    /// Returns statements without parameters, each of which ends with a semicolon.
+    List<String> statements();
 
-  private PrefixedConnection(Connection connection, List<String> prefix) {
-    this.prefix = String.join("", prefix);
-    this.prefixStatements = prefix.size();
-    this.connection = connection;
+    /// Called when the prefix or the statement behind it has failed.
+    default void failed(SQLException error) {}
   }
 
-  /// @param prefix statements without parameters, each of which ends with a semicolon
-  static Connection wrap(Connection connection, List<String> prefix) {
+  private final Connection connection;
+  private final Prefix prefix;
+
+  private PrefixedConnection(Connection connection, Prefix prefix) {
+    this.connection = connection;
+    this.prefix = prefix;
+  }
+
+  static Connection wrap(Connection connection, Prefix prefix) {
     return proxy(Connection.class, new PrefixedConnection(connection, prefix));
   }
 
@@ -51,15 +57,17 @@ final class PrefixedConnection implements InvocationHandler {
     if (arguments == null || arguments.length > 1 || !connection.getAutoCommit()) {
       return call(connection, method, arguments);
     }
-    PreparedStatement statement = connection.prepareStatement(prefix + arguments[0]);
+    List<String> first = prefix.statements();
+    PreparedStatement statement =
+        connection.prepareStatement(String.join("", first) + arguments[0]);
     return proxy(
         PreparedStatement.class,
         (_, called, values) -> {
           if (values != null || !called.getName().startsWith("execute")) {
             return call(statement, called, values);
           }
-          statement.execute();
-          return result(statement, called);
+          execute(statement::execute);
+          return result(statement, first.size(), called);
         });
   }
 
@@ -75,13 +83,30 @@ final class PrefixedConnection implements InvocationHandler {
           if (values == null || values.length > 1 || !called.getName().startsWith("execute")) {
             return call(statement, called, values);
           }
-          statement.execute(prefix + values[0]);
-          return result(statement, called);
+          List<String> first = prefix.statements();
+          String sql = String.join("", first) + values[0];
+          execute(() -> statement.execute(sql));
+          return result(statement, first.size(), called);
         });
   }
 
+  @FunctionalInterface
+  private interface Execution {
+    void run() throws SQLException;
+  }
+
+  private void execute(Execution execution) throws SQLException {
+    try {
+      execution.run();
+    } catch (SQLException e) {
+      prefix.failed(e);
+      throw e;
+    }
+  }
+
   /// Skips the results of the prefix, and returns the next result in the form of `executed`.
-  private @Nullable Object result(Statement statement, Method executed) throws SQLException {
+  private static @Nullable Object result(Statement statement, int prefixStatements, Method executed)
+      throws SQLException {
     boolean hasRows = false;
     for (int i = 0; i < prefixStatements; i++) {
       hasRows = statement.getMoreResults();

@@ -79,10 +79,9 @@ final class Session {
         .formatted(DURABLE, String.join(",", all.keySet()), String.join(",", all.values()));
   }
 
-  /// Returns the first statements of a transaction that relies on nothing in its session.
-  static List<String> opening(String isolation, Map<String, String> settings) {
-    // Unlike SET TRANSACTION, this form logs no warning in an implicit transaction.
-    return List.of("SET transaction_isolation = '" + isolation + "';", local(settings));
+  /// Returns the first statements of an explicit transaction that relies on nothing in its session.
+  static String opening(String isolation, Map<String, String> settings) {
+    return "SET LOCAL transaction_isolation = '" + isolation + "';" + local(settings);
   }
 
   /// Returns [#query] as a prefix for another statement.

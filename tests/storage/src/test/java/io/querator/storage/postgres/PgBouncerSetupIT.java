@@ -8,6 +8,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.querator.storage.CommitResult.Committed;
 import io.querator.storage.Counting;
+import io.querator.storage.CountingProxy;
 import io.querator.storage.Epoch;
 import io.querator.storage.OpenResult.Opened;
 import io.querator.storage.PartitionKey;
@@ -16,8 +17,10 @@ import io.querator.storage.TestPgBouncer;
 import io.querator.storage.TestPgBouncer.Mode;
 import io.querator.storage.TestPostgres;
 import io.querator.storage.item.PositionRange;
+import io.querator.storage.sql.Query;
 import java.io.IOException;
 import java.sql.Connection;
+import java.sql.DriverManager;
 import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.sql.Statement;
@@ -25,6 +28,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.Map;
+import java.util.regex.Pattern;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -77,6 +81,46 @@ final class PgBouncerSetupIT {
           assertThat(row.getString(1)).as(setting.getKey()).isEqualTo(setting.getValue());
         }
       }
+    }
+  }
+
+  /// The pooler has one session, so another client changes the defaults of the store's session.
+  @Test
+  void sendsASetOnlyOnceTheDefaultIsolationDiffers() throws IOException, SQLException {
+    try (TestPgBouncer pooler =
+            new TestPgBouncer(database, Mode.TRANSACTION, "max_db_connections = 1");
+        CountingProxy proxy =
+            new CountingProxy(
+                pooler.through(database.jdbcUrl()), Pattern.compile("SET (?i:transaction)"));
+        PostgresPartitionStore store =
+            PostgresPartitionStore.open(
+                TestStores.settings(database, proxy.url(), TestStores.COMMIT_TIMEOUT), null);
+        Connection admin = database.connect();
+        Connection other =
+            DriverManager.getConnection(
+                pooler.through(database.jdbcUrl()) + "?prepareThreshold=0",
+                database.user(),
+                database.password())) {
+      PartitionKey key = new PartitionKey(1);
+      store.create(key);
+      Opened opened = (Opened) store.open(Map.of(key, Epoch.NONE), claim(1)).getFirst();
+      String table = new Tables("querator").items(key);
+      Query.of(
+              "ALTER TABLE %s ADD level text DEFAULT current_setting('transaction_isolation')"
+                  .formatted(table))
+          .execute(admin);
+      store.commit(List.of(batch(opened).items(item(opened, 1)).build()));
+      store.count(opened, PositionRange.READY, Instant.EPOCH).close();
+      assertThat(proxy.counts().matching()).isZero();
+
+      Query.of("SET default_transaction_isolation = serializable").execute(other);
+
+      assertThat(store.commit(List.of(batch(opened).items(item(opened, 2)).build())).getFirst())
+          .isInstanceOf(Committed.class);
+      assertThat(store.claim(key)).isPresent();
+      assertThat(Query.of("SELECT level FROM " + table).list(admin, row -> row.getString(1)))
+          .containsExactly("read committed", "read committed");
+      assertThat(proxy.counts().matching()).isPositive();
     }
   }
 
