@@ -8,6 +8,7 @@ import io.querator.queue.inspect.Lineup;
 import io.querator.queue.memory.LowWaterMarks;
 import io.querator.storage.item.ItemChain;
 import io.querator.storage.item.ItemHead;
+import io.querator.storage.item.PositionRange;
 import io.querator.storage.job.JobPhase;
 import io.querator.storage.job.JobPhase.Hold;
 import java.util.List;
@@ -82,6 +83,14 @@ public sealed interface InspectCommand<R> extends Command<R> {
       String client,
       String progress,
       boolean cancelling) {}
+
+  /// Returns the first `max` positions in `range` whose rows are leased, in ascending order.
+  record LeasedRows(PositionRange range, int max) implements InspectCommand<long[]> {}
+
+  /// Returns the first `max` positions in `range` whose rows have a
+  /// [io.querator.queue.flow.GroupHeadMarker], in ascending order. No other queued row can be
+  /// retrying or suspended.
+  record MarkedRows(PositionRange range, int max) implements InspectCommand<long[]> {}
 
   /// Returns where the kept rows are.
   ///

@@ -3,6 +3,7 @@ package io.querator.queue.flow;
 import io.querator.queue.damage.Damage;
 import io.querator.queue.suspend.SuspendedGroups;
 import io.querator.storage.item.ItemHead;
+import io.querator.storage.item.PositionRange;
 import io.querator.storage.item.Subqueue;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -12,6 +13,7 @@ import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.function.LongConsumer;
@@ -46,6 +48,10 @@ public final class Groups {
 
   private final Map<Long, Group> byKey = new HashMap<>();
   private final Map<Long, GroupHeadMarker> markers = new HashMap<>();
+
+  /// The keys of [#markers] in order, for listings. Deliveries look markers up by their hashes.
+  private final TreeSet<Long> marked = new TreeSet<>();
+
   private final TreeSet<GroupHeadMarker> delays =
       new TreeSet<>(
           Comparator.comparingLong(GroupHeadMarker::until).thenComparingLong(GroupHeadMarker::id));
@@ -258,6 +264,16 @@ public final class Groups {
     return markers.values();
   }
 
+  /// Returns the first `max` positions in `range` whose rows have markers, in ascending order.
+  public long[] marked(PositionRange range, int max) {
+    // A stream of a view would count all of its elements first.
+    return Stream.iterate(marked.ceiling(range.from()), Objects::nonNull, marked::higher)
+        .mapToLong(Long::longValue)
+        .takeWhile(range::contains)
+        .limit(max)
+        .toArray();
+  }
+
   /// Returns the markers of a group, in all priorities.
   public List<GroupHeadMarker> markers(long dueAt) {
     Group group = byKey.get(Subqueue.key(dueAt));
@@ -267,6 +283,7 @@ public final class Groups {
   public void add(GroupHeadMarker marker, long now) {
     Group group = group(marker.head());
     markers.put(marker.head().position(), marker);
+    marked.add(marker.head().position());
     group.markers.add(marker);
     if (marker.keepsFailing()) {
       failingHeads.put(marker.head().position(), marker);
@@ -281,6 +298,7 @@ public final class Groups {
   void remove(GroupHeadMarker marker) {
     Group group = group(marker.head());
     markers.remove(marker.head().position());
+    marked.remove(marker.head().position());
     group.markers.remove(marker);
     if (marker.keepsFailing()) {
       failingHeads.remove(marker.head().position());

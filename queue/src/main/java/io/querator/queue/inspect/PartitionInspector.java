@@ -8,11 +8,13 @@ import io.querator.queue.memory.PriorityBacklog;
 import io.querator.queue.turn.TurnContext;
 import io.querator.storage.item.ItemHead;
 import io.querator.storage.item.Position;
+import io.querator.storage.item.PositionRange;
 import io.querator.storage.item.StoredItem;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.TreeSet;
 
 /// Answers diagnostic questions, such as where an item is or which clients hold leases. Owned by
 /// the partition loop; lives for one turn, and changes nothing.
@@ -53,6 +55,25 @@ public final class PartitionInspector {
     return lease.since != Lease.BEFORE_MEMORY
         ? lease.since
         : Math.min(now, lease.deadline - settings.leaseMicros());
+  }
+
+  /// Looks at every leased item, because an index by position would slow down each lease.
+  public long[] leased(PositionRange range, int max) {
+    TreeSet<Long> first = new TreeSet<>();
+    memory.leases.forEach(head -> {
+      long position = head.position();
+      if (range.contains(position) && (first.size() < max || position < first.last())) {
+        first.add(position);
+        if (first.size() > max) {
+          first.removeLast();
+        }
+      }
+    });
+    return first.stream().mapToLong(Long::longValue).toArray();
+  }
+
+  public long[] marked(PositionRange range, int max) {
+    return memory.hasFlow() ? memory.flow().groups.marked(range, max) : new long[0];
   }
 
   public Lineup lineup() {

@@ -170,6 +170,8 @@ public record TurnPrefetch(
           JobCommand.Reschedule _,
           RemovalCommand.Redrive _,
           InspectCommand.Describe _,
+          InspectCommand.LeasedRows _,
+          InspectCommand.MarkedRows _,
           InspectCommand.KeptRows _,
           InspectCommand.Holders _,
           InspectCommand.WhoIsNext _,

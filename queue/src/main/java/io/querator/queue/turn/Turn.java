@@ -382,6 +382,10 @@ public final class Turn {
           case LeaseCommand.Next next -> leased.next(next);
           case LeaseCommand.GiveBack lease -> leased.giveBack(lease);
           case InspectCommand.Describe describe -> leased.describe(describe);
+          case InspectCommand.LeasedRows(var range, var max) ->
+              new PartitionInspector(turnContext).leased(range, max);
+          case InspectCommand.MarkedRows(var range, var max) ->
+              new PartitionInspector(turnContext).marked(range, max);
           case InspectCommand.KeptRows(var forTenant) ->
               turnContext.memory().chains.tenants.describe(forTenant);
           case InspectCommand.Holders _ -> new PartitionInspector(turnContext).holders();

@@ -10,6 +10,7 @@ import io.querator.storage.item.ItemHead;
 import io.querator.storage.item.PositionRange;
 import io.querator.storage.item.Subqueue;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 import java.util.TreeMap;
 import java.util.function.Function;
@@ -24,11 +25,12 @@ public record HeadPages(PartitionStore store, Opened opened) {
   /// The range of all rows that wait in subqueues.
   static final DueRange SUBQUEUES = range(Subqueue.MIN, Subqueue.LAST);
 
+  /// The range of the rows that are scheduled.
+  static final DueRange DELAYED = new DueRange(Due.FIRST, Subqueue.MIN - 1);
+
   /// The ranges of the rows that are scheduled, or are being transferred to another queue.
   static final List<DueRange> NOT_QUEUED =
-      List.of(
-          new DueRange(Due.FIRST, Subqueue.MIN - 1),
-          new DueRange(Due.FIRST_REDRIVEN, ItemHead.NEVER));
+      List.of(DELAYED, new DueRange(Due.FIRST_REDRIVEN, ItemHead.NEVER));
 
   /// A sequence of pages. `next` returns an empty list only when there are no more rows.
   @FunctionalInterface
@@ -89,7 +91,32 @@ public record HeadPages(PartitionStore store, Opened opened) {
     if (first == range.until()) {
       return byDue(new DueRange(new Due(first, Math.max(from, Long.MIN_VALUE + 1) - 1), first));
     }
-    return new Sorted(this, range, from);
+    return byPosition(range, new PositionRange(from, -1));
+  }
+
+  /// Returns the rows that are in both ranges, in the order of their positions.
+  Source byPosition(DueRange range, PositionRange positions) {
+    return new Sorted(this, range, positions);
+  }
+
+  /// Returns the rows at `positions`, which must be in ascending order.
+  Source at(long[] positions) {
+    return new Source() {
+      private int next;
+
+      @Override
+      public List<ItemHead> next() {
+        while (next < positions.length) {
+          int to = Math.min(positions.length, next + ROWS);
+          List<ItemHead> rows = store.heads(opened, Arrays.copyOfRange(positions, next, to));
+          next = to;
+          if (!rows.isEmpty()) {
+            return rows;
+          }
+        }
+        return List.of();
+      }
+    };
   }
 
   /// Finds each page in two ways, which take turns until one of them has it. Reading the whole
@@ -104,10 +131,10 @@ public record HeadPages(PartitionStore store, Opened opened) {
     private final DueRange range;
     private PositionRange rest;
 
-    private Sorted(HeadPages pages, DueRange range, long from) {
+    private Sorted(HeadPages pages, DueRange range, PositionRange positions) {
       this.pages = pages;
       this.range = range;
-      rest = new PositionRange(from, -1);
+      rest = positions;
     }
 
     @Override

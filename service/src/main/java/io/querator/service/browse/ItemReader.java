@@ -35,7 +35,6 @@ import io.querator.storage.item.PositionRange;
 import io.querator.storage.item.StoredItem;
 import io.querator.storage.job.JobPhase;
 import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -160,10 +159,41 @@ public final class ItemReader {
             pivot == null
                 ? range.from()
                 : new PivotSearch(slot.key(), store, opened, range).firstNotBefore(pivot);
-    // Stop at the last leased item, because millions of waiting items may follow it.
-    long last = selection.leasedOnly() ? lastLeased(partition) : Long.MAX_VALUE;
-    MergedPages pages =
-        new MergedPages(slot.key(), selection.sources(partition, description.marks(), from), last);
+    HeldPages held =
+        new HeldPages(
+            new HeadPages(store, opened),
+            command -> {
+              Outcome<long[]> outcome = queue.call(slot, command, deadline);
+              if (outcome instanceof Done<long[]>(var positions)) {
+                return positions;
+              }
+              throw new NoAnswerException(outcome);
+            });
+    try {
+      List<HeadPages.Source> sources =
+          selection.sources(partition, held, description.marks(), from);
+      return deliver(queue, slot, partition, new MergedPages(slot.key(), sources), deadline, sink);
+    } catch (NoAnswerException e) {
+      return failed(e.outcome);
+    }
+  }
+
+  /// Ends a listing whose partition loop has not executed a command.
+  private static final class NoAnswerException extends RuntimeException {
+    private final transient Outcome<?> outcome;
+
+    NoAnswerException(Outcome<?> outcome) {
+      this.outcome = outcome;
+    }
+  }
+
+  private Outcome<Boolean> deliver(
+      ServedQueue queue,
+      PartitionSlot slot,
+      Partition partition,
+      HeadPages.Source pages,
+      long deadline,
+      Predicate<ListedItem> sink) {
     List<ItemHead> heads = pages.next();
     while (!heads.isEmpty()) {
       try (ReadMemory memory = new ReadMemory(pool, queue.account(), callers)) {
@@ -229,16 +259,6 @@ public final class ItemReader {
       whole.ifPresent(_ -> memory.keep());
       return new Done<>(whole);
     }
-  }
-
-  /// Returns the highest position number that is currently leased.
-  private static long lastLeased(Partition partition) {
-    return partition.store().leases(partition.opened()).stream()
-        // A row without a deadline is another kind of record, not a lease.
-        .filter(lease -> lease.deadline() != 0)
-        .flatMapToLong(lease -> Arrays.stream(lease.positions()))
-        .max()
-        .orElse(Long.MIN_VALUE);
   }
 
   /// Returns the item that currently has this id, if there is one.

@@ -3,7 +3,6 @@ package io.querator.service.browse;
 import io.querator.queue.ItemId;
 import io.querator.storage.PartitionKey;
 import io.querator.storage.item.ItemHead;
-import io.querator.storage.item.Position;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -11,28 +10,23 @@ import java.util.Comparator;
 import java.util.List;
 
 /// Merges the rows of several sources into the order of their ids. Used by one thread.
-final class MergedPages {
+final class MergedPages implements HeadPages.Source {
   /// @param rows the rows that have been read from `source` but not returned yet
   private record Part(HeadPages.Source source, ArrayDeque<ItemHead> rows) {}
 
   private final List<Part> parts = new ArrayList<>();
   private final Comparator<Part> byFirstId;
-  private final long last;
 
-  /// @param last each source ends before its first row whose [Position#number] is higher than this
-  MergedPages(PartitionKey partition, List<HeadPages.Source> sources, long last) {
-    this.last = last;
+  MergedPages(PartitionKey partition, List<HeadPages.Source> sources) {
     sources.forEach(source -> parts.add(new Part(source, new ArrayDeque<>())));
     byFirstId = Comparator.comparing(part -> ItemId.of(partition, part.rows.getFirst()));
   }
 
-  /// Returns the next rows. The list is empty only when there are no more rows.
-  List<ItemHead> next() {
+  @Override
+  public List<ItemHead> next() {
     for (Part part : parts) {
       if (part.rows.isEmpty()) {
-        part.source.next().stream()
-            .filter(row -> Position.number(row.position()) <= last)
-            .forEach(part.rows::add);
+        part.rows.addAll(part.source.next());
       }
     }
     parts.removeIf(part -> part.rows.isEmpty());

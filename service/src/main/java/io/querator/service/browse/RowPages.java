@@ -7,12 +7,9 @@ import io.querator.storage.PartitionStore;
 import io.querator.storage.item.Due;
 import io.querator.storage.item.DueRange;
 import io.querator.storage.item.ItemHead;
-import io.querator.storage.item.Position;
 import io.querator.storage.item.PositionRange;
 import io.querator.storage.item.Subqueue;
-import io.querator.storage.state.StoredLease;
 import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.List;
 import java.util.function.Function;
 import java.util.function.Predicate;
@@ -33,11 +30,13 @@ public final class RowPages {
 
   private final PartitionStore store;
   private final Opened opened;
+  private final HeldPages held;
   private final LowWaterMarks marks;
 
-  RowPages(PartitionStore store, Opened opened, LowWaterMarks marks) {
-    this.store = store;
-    this.opened = opened;
+  RowPages(HeldPages held, LowWaterMarks marks) {
+    this.store = held.heads().store();
+    this.opened = held.heads().opened();
+    this.held = held;
     this.marks = marks;
   }
 
@@ -60,7 +59,7 @@ public final class RowPages {
     // No row is stored at the mark itself.
     long first = Math.max(from, marks.subqueues() + 1);
     if (hasKeyed()) {
-      sources.add(new HeadPages(store, opened).byPosition(HeadPages.SUBQUEUES, first));
+      sources.add(held.heads().byPosition(HeadPages.SUBQUEUES, first));
       return sources;
     }
     for (long subqueue : Subqueue.ALL) {
@@ -82,11 +81,6 @@ public final class RowPages {
                     Subqueue.of(priority, 1), Subqueue.of(priority, Subqueue.key(Subqueue.LAST))))
             .toList();
     return !store.firsts(opened, keyed, 1).stream().allMatch(List::isEmpty);
-  }
-
-  /// Returns the rows in subqueues that a lease or a group's head marker refers to.
-  Source leasedInSubqueues(long from) {
-    return leased(from, -1);
   }
 
   /// Returns the rows that are scheduled, or are being transferred to another queue.
@@ -143,38 +137,6 @@ public final class RowPages {
 
   /// Returns the leased rows from position `from` up to, but not including, `mark`.
   private Source leased(long from, long mark) {
-    if (from >= mark) {
-      return List::of;
-    }
-    return at(
-        store.leases(opened).stream()
-            .map(StoredLease::positions)
-            .flatMapToLong(Arrays::stream)
-            .map(number -> Position.isReady(mark) ? number : Position.notReady(number))
-            .filter(position -> from <= position && position < mark)
-            .sorted()
-            .distinct()
-            .toArray());
-  }
-
-  /// Returns the rows at `positions`, which must be in ascending order.
-  Source at(long[] positions) {
-    return new Source() {
-      private int next;
-
-      @Override
-      public List<ItemHead> next() {
-        while (next < positions.length) {
-          int to = Math.min(positions.length, next + ITEMS);
-          List<ItemHead> rows = store.heads(opened, Arrays.copyOfRange(positions, next, to));
-          next = to;
-          if (!rows.isEmpty()) {
-
-            return rows;
-          }
-        }
-        return List.of();
-      }
-    };
+    return from < mark ? held.leased(new PositionRange(from, mark - 1)) : List::of;
   }
 }

@@ -32,37 +32,37 @@ public record Selection(
 
   /// @param from returns the first position to include from a range
   List<HeadPages.Source> sources(
-      Partition partition, LowWaterMarks marks, ToLongFunction<PositionRange> from) {
+      Partition partition,
+      HeldPages held,
+      LowWaterMarks marks,
+      ToLongFunction<PositionRange> from) {
+    HeadPages heads = held.heads();
     if (ids != null) {
       return Stream.of(PositionRange.READY, PositionRange.NOT_READY)
-          .map(range ->
-              named(ids, partition, marks, new PositionRange(from.applyAsLong(range), range.to())))
+          .map(range -> named(ids, heads, rest(range, from)))
           .toList();
     }
     PartitionStats stats = partition.stats();
-    HeadPages heads = new HeadPages(partition.store(), partition.opened());
-    RowPages pages = new RowPages(partition.store(), partition.opened(), marks);
     if (kind == Kind.KEPT) {
-      PositionRange range = new PositionRange(from.applyAsLong(PositionRange.NOT_READY), -1);
-      return List.of(heads.byPosition(range).where(ItemHead::isKept));
+      return List.of(heads.byPosition(rest(PositionRange.NOT_READY, from)).where(ItemHead::isKept));
     }
-    if (kind == Kind.SUSPENDED) {
-      List<HeadPages.Source> sources =
-          new ArrayList<>(
-              new Selection(Kind.SCHEDULED, filter, false).sources(partition, marks, from));
-      sources.add(pages.leasedInSubqueues(from.applyAsLong(PositionRange.NOT_READY)));
-      return sources;
-    }
-    if (kind == Kind.RETRYING) {
+    boolean inGroups = stats.retrying().inGroups() + stats.retrying().blockedGroups() > 0;
+    if (kind == Kind.RETRYING && (filter != null || !inGroups)) {
       // An item of a group waits for its back-off among the queued items.
-      boolean inGroups = stats.retrying().inGroups() + stats.retrying().blockedGroups() > 0;
       return Stream.of(Kind.SCHEDULED, Kind.READY)
           .filter(part -> part == Kind.SCHEDULED || inGroups)
-          .flatMap(
-              part -> new Selection(part, filter, false).sources(partition, marks, from).stream())
+          .flatMap(part ->
+              new Selection(part, filter, false).sources(partition, held, marks, from).stream())
           .toList();
     }
     boolean onlySubqueues = marks.hasSubqueues() && stats.exact() && stats.scheduled() == 0;
+    if (kind == Kind.RETRYING || kind == Kind.SUSPENDED) {
+      HeadPages.Source rows =
+          held.marked(
+              rest(PositionRange.NOT_READY, from),
+              window -> onlySubqueues ? List.of() : List.of(delayed(heads, marks, window)));
+      return List.of(filter == null ? rows : filter.among(rows, partition));
+    }
     if (kind == Kind.SCHEDULED && onlySubqueues) {
       return List.of();
     }
@@ -76,20 +76,31 @@ public record Selection(
       long first = from.applyAsLong(PositionRange.NOT_READY);
       return HeadPages.NOT_QUEUED.stream().map(range -> heads.byPosition(range, first)).toList();
     }
+    RowPages pages = new RowPages(held, marks);
     if (kind == Kind.SCHEDULED) {
       return List.of(pages.notQueued(from.applyAsLong(PositionRange.NOT_READY)));
     }
     List<HeadPages.Source> sources = new ArrayList<>();
-    sources.add(pages.ready(from.applyAsLong(PositionRange.READY)));
+    PositionRange ready = rest(PositionRange.READY, from);
+    sources.add(leasedOnly ? held.leased(ready) : pages.ready(ready.from()));
     if (marks.hasSubqueues()) {
-      long first = from.applyAsLong(PositionRange.NOT_READY);
-      sources.addAll(leasedOnly ? List.of(pages.leasedInSubqueues(first)) : pages.subqueues(first));
+      PositionRange others = rest(PositionRange.NOT_READY, from);
+      sources.addAll(leasedOnly ? List.of(held.leased(others)) : pages.subqueues(others.from()));
     }
     return sources;
   }
 
-  private HeadPages.Source named(
-      List<ItemId> wanted, Partition partition, LowWaterMarks marks, PositionRange range) {
+  private static PositionRange rest(PositionRange range, ToLongFunction<PositionRange> from) {
+    return new PositionRange(from.applyAsLong(range), range.to());
+  }
+
+  private static HeadPages.Source delayed(
+      HeadPages heads, LowWaterMarks marks, PositionRange range) {
+    long first = Math.max(range.from(), marks.notQueued());
+    return heads.byPosition(HeadPages.DELAYED, new PositionRange(first, range.to()));
+  }
+
+  private HeadPages.Source named(List<ItemId> wanted, HeadPages heads, PositionRange range) {
     long[] positions =
         wanted.stream()
             .mapToLong(ItemId::position)
@@ -97,9 +108,7 @@ public record Selection(
             .sorted()
             .distinct()
             .toArray();
-    return new RowPages(partition.store(), partition.opened(), marks)
-        .at(positions)
-        .where(kind::admits);
+    return heads.at(positions).where(kind::admits);
   }
 
   private List<HeadPages.Source> candidates(
