@@ -9001,7 +9001,7 @@ components:
           x-protobuf-number: 1
           x-protobuf-type: string
         state:
-          description: '`waiting` (default), `leased`, `scheduled`, `retrying`, `delayed` for scheduled items that are not retrying, or `kept` for items that have ended. Kept items are returned without results, and their ages count from their end. `waiting_for_parts`, `waiting_for_signal` and `sleeping` select the items that wait within a workflow. `cancelled` is like `kept`, for the cancelled items only. `retrying` includes the items that block their groups under `strict_order`, unless they are leased.'
+          description: '`waiting` (default), `leased`, `scheduled`, `retrying`, `delayed` for scheduled items that are not retrying, or `kept` for items that have ended. Kept items are returned without results, and their ages count from their end. `waiting_for_parts`, `waiting_for_signal` and `sleeping` select the items that wait within a workflow. `cancelled` is like `kept`, for the cancelled items only.'
           type: string
           x-protobuf-name: state
           x-protobuf-number: 2

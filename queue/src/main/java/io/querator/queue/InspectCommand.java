@@ -13,7 +13,6 @@ import io.querator.storage.job.JobPhase;
 import io.querator.storage.job.JobPhase.Hold;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
@@ -28,7 +27,6 @@ public sealed interface InspectCommand<R> extends Command<R> {
   /// @param leases the leases of the positions that are leased
   /// @param releases the release counts by position, omitting those that are 0
   /// @param groupDelays the end of the delay by position, for delayed rows of groups
-  /// @param blockingGroups the positions of the rows whose groups are reported as blocked
   /// @param lastNumber an upper bound for the [io.querator.storage.item.Position#number] of all
   ///   rows
   record Description(
@@ -36,14 +34,12 @@ public sealed interface InspectCommand<R> extends Command<R> {
       List<LeaseState> leases,
       Map<Long, Integer> releases,
       Map<Long, Long> groupDelays,
-      Set<Long> blockingGroups,
       long lastNumber) {
     public Description {
       requireNonNull(marks, "marks");
       leases = List.copyOf(leases);
       releases = Map.copyOf(releases);
       groupDelays = Map.copyOf(groupDelays);
-      blockingGroups = Set.copyOf(blockingGroups);
     }
 
     /// Returns the phase of a job whose position was described.

@@ -215,7 +215,7 @@ record ItemQuery(
           case KEPT -> partition.chains().kept();
           // The count of suspended items may be too low while a new owner reads them.
           case SUSPENDED -> partition.scheduled() + partition.waiting();
-          case RETRYING -> partition.retrying().total() + partition.retrying().blockedGroups();
+          case RETRYING -> partition.retrying().total();
           case DELAYED -> partition.scheduled() - partition.retrying().scheduled();
         };
     return items == 0 && partition.isComplete();
@@ -223,10 +223,6 @@ record ItemQuery(
 
   /// @param listed an item from the listing that [#list] names
   boolean hasState(ListedItem listed) {
-    // An item that is only ever given back has not failed, so its phase is waiting or delayed.
-    if (state == State.RETRYING && listed.blocksGroup() && listed.lease() == null) {
-      return true;
-    }
     return switch (listed.phase()) {
       case WAITING -> state == State.WAITING;
       case LEASED, CANCELLING -> state == State.LEASED;

@@ -134,11 +134,6 @@ public final class FlowControl {
     return memory.hasStrictOrder() ? groups.failingHeads() : List.of();
   }
 
-  /// Whether the row at `position` has one of the [#failingHeads].
-  public boolean keepsFailing(long position) {
-    return memory.hasStrictOrder() && groups.keepsFailing(position);
-  }
-
   /// Returns the oldest leasable row of the tenant that is next in `priority`, or null if there is
   /// none.
   public @Nullable ItemHead first(int priority) {

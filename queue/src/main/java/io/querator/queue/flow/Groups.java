@@ -341,7 +341,7 @@ public final class Groups {
   }
 
   /// Whether the row at `position` has a marker with [GroupHeadMarker#keepsFailing].
-  boolean keepsFailing(long position) {
+  public boolean keepsFailing(long position) {
     return !failingHeads.isEmpty() && failingHeads.containsKey(position);
   }
 

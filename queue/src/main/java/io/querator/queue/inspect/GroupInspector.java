@@ -107,7 +107,7 @@ record GroupInspector(TurnContext turn, FlowControl flow) {
   }
 
   private boolean keepsFailing(ItemHead head) {
-    return flow.keepsFailing(head.position());
+    return turn.settings().strictOrder() && flow.groups.keepsFailing(head.position());
   }
 
   private @Nullable Suspension suspension(ItemHead head) {

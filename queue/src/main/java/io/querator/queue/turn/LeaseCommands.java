@@ -288,7 +288,6 @@ final class LeaseCommands {
     List<InspectCommand.LeaseState> states = new ArrayList<>();
     Map<Long, Integer> releases = new HashMap<>();
     Map<Long, Long> groupDelays = new HashMap<>();
-    Set<Long> blockingGroups = new HashSet<>();
     for (long position : describe.positions()) {
       Lease lease = memory.leases.find(position);
       if (lease != null) {
@@ -310,12 +309,9 @@ final class LeaseCommands {
       if (delay != null) {
         groupDelays.put(position, delay.until());
       }
-      if (memory.hasFlow() && memory.flow().keepsFailing(position)) {
-        blockingGroups.add(position);
-      }
     }
     return new InspectCommand.Description(
-        memory.marks(), states, releases, groupDelays, blockingGroups, memory.lastNumber());
+        memory.marks(), states, releases, groupDelays, memory.lastNumber());
   }
 
   // Undelivered leases

@@ -99,8 +99,8 @@ public final class ItemReader {
     READY,
     /// Items that are not ready yet.
     SCHEDULED,
-    /// Items that wait for their backoff to end, or that block their groups, and possibly others.
-    /// Only [ListedItem#retryAt] and [ListedItem#blocksGroup] show which do.
+    /// Items that wait for their backoff to end, and possibly other items that have failed. Only
+    /// [ListedItem#retryAt] shows which are retrying.
     RETRYING,
 
     /// Items that wait for parts, wait for signals or sleep, and possibly other items. Only
@@ -314,12 +314,7 @@ public final class ItemReader {
     long expiry = pauses.expiry(item.head(), tenant, Micros.of(clock.calendar().instant()));
     StoredItem shown = new StoredItem(item.head().withExpireAt(expiry), item.content());
     return new ListedItem(
-        listed.id(),
-        shown,
-        listed.phase(),
-        listed.lease(),
-        listed.delayedUntil(),
-        listed.blocksGroup());
+        listed.id(), shown, listed.phase(), listed.lease(), listed.delayedUntil());
   }
 
   static <T> Outcome<T> failed(Outcome<?> outcome) {
@@ -344,8 +339,7 @@ public final class ItemReader {
                 item,
                 phase(row, lease, now),
                 lease,
-                now.delayedUntil(row.head()),
-                now.blockingGroups().contains(row.position())));
+                now.delayedUntil(row.head())));
       }
     }
     return items;

@@ -13,14 +13,12 @@ import org.jspecify.annotations.Nullable;
 ///
 /// @param lease the item's active lease, or null if it is not leased
 /// @param delayedUntil when its delay, back-off or wait ends, in microseconds since 1970, or null
-/// @param blocksGroup whether its group is reported as blocked because of it
 public record ListedItem(
     ItemId id,
     StoredItem item,
     JobPhase phase,
     @Nullable LeaseState lease,
-    @Nullable Long delayedUntil,
-    boolean blocksGroup) {
+    @Nullable Long delayedUntil) {
   public ListedItem {
     requireNonNull(id, "id");
     requireNonNull(item, "item");

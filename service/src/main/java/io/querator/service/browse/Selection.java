@@ -46,7 +46,7 @@ public record Selection(
     if (kind == Kind.KEPT) {
       return List.of(heads.byPosition(rest(PositionRange.NOT_READY, from)).where(ItemHead::isKept));
     }
-    boolean inGroups = stats.retrying().inGroups() + stats.retrying().blockedGroups() > 0;
+    boolean inGroups = stats.retrying().inGroups() > 0;
     if (kind == Kind.RETRYING && (filter != null || !inGroups)) {
       // An item of a group waits for its back-off among the queued items.
       return Stream.of(Kind.SCHEDULED, Kind.READY)

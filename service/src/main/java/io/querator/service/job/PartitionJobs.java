@@ -181,7 +181,7 @@ public final class PartitionJobs {
     return kept.flatMap(row -> rows.value(items.withContent(rows.queue, rows.partition, row)))
         .map(row ->
             new ListedItem(
-                ItemId.of(rows.slot.key(), row.head()), row, JobPhase.COMPLETED, null, null, false))
+                ItemId.of(rows.slot.key(), row.head()), row, JobPhase.COMPLETED, null, null))
         .map(item -> new Watched(item, new CompletableFuture<>()));
   }
 

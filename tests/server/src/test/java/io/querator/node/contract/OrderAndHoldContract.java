@@ -131,11 +131,14 @@ public abstract class OrderAndHoldContract {
     assertThat(figures.getNoticesList()).contains("group_blocked");
     assertThat(figures.getBlockedGroups()).isOne();
     var search = StorageItemsSearchRequest.newBuilder().setQueueName(queue).setState("retrying");
-    await()
-        .untilAsserted(() ->
-            assertThat(calls().client().searchItems(search.build()).getItemsList())
-                .extracting(found -> found.getItem().getOrigin())
-                .containsExactly(first));
+    assertThat(calls().client().searchItems(search.build()).getItemsList())
+        .as("the item has not failed, so deleting all retrying items must spare it")
+        .isEmpty();
+    search.setState("waiting");
+    assertThat(calls().client().searchItems(search.build()).getItemsList())
+        .filteredOn(found -> found.getItem().getId().equals(reason.getId()))
+        .extracting(found -> found.getItem().getOrigin())
+        .containsExactly(first);
   }
 
   @Test
