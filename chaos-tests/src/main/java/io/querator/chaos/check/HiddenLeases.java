@@ -11,7 +11,6 @@ import java.util.Map;
 import java.util.NavigableMap;
 import java.util.Optional;
 import java.util.TreeMap;
-import org.jspecify.annotations.Nullable;
 
 /// The calls that can have leased items of one partition without their clients getting them. Nodes
 /// return such items to their places, but other clients can get later items in the meantime. Used
@@ -54,7 +53,7 @@ final class HiddenLeases {
     served.forEach(lease -> endByStart.put(lease.span().start(), lease.span().end()));
     for (Entry.Lease call : evidence.leases()) {
       Optional<Entry.Next> next = evidence.nextOf(call);
-      if (call.queue().equals(queue) && mayHaveTaken(call, next.orElse(null), evidence)) {
+      if (call.queue().equals(queue) && mayHaveTaken(call, evidence)) {
         long end = evidence.endOfFaults(call.span());
         if (call.result() == Result.UNKNOWN
             && next.filter(one -> one.partition() == partition).isPresent()) {
@@ -70,11 +69,10 @@ final class HiddenLeases {
   }
 
   /// A call that was answered can still have lost the answer of another node.
-  private static boolean mayHaveTaken(
-      Entry.Lease call, Entry.@Nullable Next next, Evidence evidence) {
+  private static boolean mayHaveTaken(Entry.Lease call, Evidence evidence) {
     Span span = call.span();
     return call.result() == Result.UNKNOWN
-        || (next != null && next.mayHaveLeased())
+        || call.tookLong()
         || (evidence.delaysNodes(span)
             && (call.items().isEmpty() || span.end() - span.start() >= ELSEWHERE_NANOS));
   }

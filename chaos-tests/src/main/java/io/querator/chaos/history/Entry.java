@@ -119,7 +119,16 @@ public sealed interface Entry {
       List<Leased> items,
       Result result,
       @Nullable String answer)
-      implements Entry {}
+      implements Entry {
+    /// How long a node waits for the items that it has requested from a partition's owner.
+    private static final Duration OWNER_TIMEOUT = Duration.ofSeconds(3);
+
+    /// Whether the call took so long that its node can have given up on a lease of the owner. The
+    /// call can then still succeed, with other items or with none.
+    public boolean tookLong() {
+      return span.nanos() >= OWNER_TIMEOUT.toNanos();
+    }
+  }
 
   /// @param deadline in milliseconds since 1970, as the client was given it
   record Leased(String payload, String id, int attempts, long deadline) {}
@@ -188,14 +197,6 @@ public sealed interface Entry {
       implements Entry {
     /// How long these calls wait for items.
     public static final Duration TIMEOUT = Duration.ofSeconds(2);
-
-    /// Whether the call returned no items, and ended at least a second late. A call ends that late
-    /// if its lease was still being committed at its timeout. A plain lease then reports an unknown
-    /// outcome, but `queue.next` reports success, because it has also completed items.
-    public boolean mayHaveLeased() {
-      return lease.items.isEmpty()
-          && lease.span.end() - lease.span.start() >= TIMEOUT.plusSeconds(1).toNanos();
-    }
 
     /// The calls that would have done the same.
     public List<Entry> parts() {

@@ -9,6 +9,10 @@ public record Span(long start, long end) {
     }
   }
 
+  public long nanos() {
+    return end - start;
+  }
+
   /// Whether it was over when the other began.
   public boolean before(Span other) {
     return end < other.start;

@@ -89,6 +89,20 @@ final class OrderRuleTest extends WrittenHistory {
     assertThat(broken()).isEmpty();
   }
 
+  /// The slow call gets "c" after its node has withdrawn a lease of "a" and "b".
+  @ParameterizedTest(name = "{0} ms for a batch of {1}")
+  @CsvSource({"3000, 2, true", "2999, 2, false", "3000, 1, false"})
+  void excusesTheBatchOfASlowCall(long millis, int batch, boolean isAllowed) {
+    long end = 10 + millis;
+    produced(0).lease(end + 1, end + 2, item("a", 1, 1), item("b", 2, 1));
+
+    history.add(
+        new Entry.Lease(
+            span(10, end), 3, "one", batch, 0, List.of(item("c", 3, 1)), Result.OK, null));
+
+    assertThat(broken()).isEqualTo(isAllowed ? List.of() : List.of(Rule.ORDER_IS_KEPT));
+  }
+
   @Test
   void passesALeaseOutOfOrderOnlyAfterAnEmptyCallOverDelayedLinks() {
     produced(0).overtakeTwo(2_100);
