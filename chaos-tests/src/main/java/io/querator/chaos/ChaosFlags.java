@@ -38,8 +38,8 @@ import picocli.CommandLine.Option;
       "",
       "'check' checks a recorded history again. 'gaps' reports how long partitions were "
           + "unavailable in several histories. 'overload' tests the memory limits, and has its own "
-          + "--help. The exit status is 1 if a rule is violated, and 3 if "
-          + "the run itself failed."
+          + "--help. The exit status is 1 if a rule is violated, 3 if the run itself failed, and 4 "
+          + "if the run is inconclusive, because something was late while the machine was starved."
     })
 final class ChaosFlags {
   /// The faults that reveal the most in a run of one minute.

@@ -213,6 +213,7 @@ public final class ChaosRun {
       CountDownLatch drained = new CountDownLatch(1);
       if (processes.areReal()) {
         counting.start(() -> new Compactions(cluster, history, clock).watch(drained));
+        counting.start(() -> new LoadMeter(history, clock).watch(drained));
       }
       // Older versions do not report the causes of outages.
       if (!options.jars().isMixed() && processes.areReal()) {

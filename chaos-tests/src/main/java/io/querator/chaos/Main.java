@@ -37,6 +37,9 @@ public final class Main {
   /// The run itself has failed, which says nothing about rules.
   private static final int FAILED = 3;
 
+  /// No rule is violated, but something was late while the machine was starved.
+  static final int INCONCLUSIVE = 4;
+
   private static final ObjectMapper JSON =
       new ObjectMapper().setPropertyNamingStrategy(PropertyNamingStrategies.SNAKE_CASE);
 
@@ -127,12 +130,17 @@ public final class Main {
     StringJoiner text = new StringJoiner("\n").add(report.figures().toString());
     broken.forEach((rule, count) -> text.add(rule + ": " + count));
     examples.forEach(text::add);
+    report.inconclusiveLine().ifPresent(text::add);
     text.add("report: " + report.page());
     ObjectNode json = JSON.valueToTree(report.figures());
     json.set("broken", JSON.valueToTree(broken));
     json.set("examples", JSON.valueToTree(examples));
+    report.inconclusiveLine().ifPresent(line -> json.put("inconclusive_example", line));
     output.report(text.toString(), json.put("report", report.page().toString()));
-    return violations.isEmpty() ? 0 : BROKEN;
+    if (!violations.isEmpty()) {
+      return BROKEN;
+    }
+    return report.verdict().inconclusive().isEmpty() ? 0 : INCONCLUSIVE;
   }
 
   /// The folder of the project in which this program was built.

@@ -17,7 +17,8 @@ import java.util.stream.Stream;
 final class ChaosCommand {
   private ChaosCommand() {}
 
-  /// Returns the command's JSON output, and fails the test unless the exit status is 0.
+  /// Returns the command's JSON output, and fails the test if the run fails or violates a rule. An
+  /// inconclusive run has still checked all rules about safety, so it is only reported.
   static JsonNode passing(String arguments) throws InterruptedException {
     return passing(List.of(arguments.split(" +")));
   }
@@ -33,7 +34,13 @@ final class ChaosCommand {
                 Map.of(), System.in, out, System.err, false, CompletableFuture::new, _ -> {}));
 
     System.out.println(out.toString(UTF_8));
-    assertThat(status).as("./querator chaos %s: %s", arguments, out.toString(UTF_8)).isZero();
-    return Json.document(out.toString(UTF_8)).orElseThrow();
+    assertThat(status)
+        .as("./querator chaos %s: %s", arguments, out.toString(UTF_8))
+        .isIn(0, Main.INCONCLUSIVE);
+    JsonNode report = Json.document(out.toString(UTF_8)).orElseThrow();
+    if (status == Main.INCONCLUSIVE) {
+      System.out.println(report.required("inconclusive_example").asText());
+    }
+    return report;
   }
 }

@@ -1,9 +1,13 @@
 package io.querator.chaos;
 
+import static org.assertj.core.api.Assertions.assertThat;
+
 import io.querator.chaos.cluster.Jars;
 import io.querator.chaos.cluster.Storage;
 import io.querator.chaos.fault.FaultKind;
 import io.querator.chaos.outbox.OrderRoute;
+import io.querator.chaos.report.Report;
+import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -27,6 +31,17 @@ final class TestRun {
   TestRun(Duration time, FaultKind... faults) {
     this.time = time;
     this.faults = List.of(faults);
+  }
+
+  /// Runs the chaos test, and judges it as [ChaosCommand#passing(String)] does.
+  static Report passing(Options options) throws IOException, InterruptedException {
+    Report report = ChaosRun.of(options, System.out::println);
+    System.out.println(report.figures());
+    report.inconclusiveLine().ifPresent(System.out::println);
+    assertThat(report.verdict().violations().stream().map(one -> one.rule() + ": " + one.text()))
+        .as("see %s", report.page())
+        .isEmpty();
+    return report;
   }
 
   TestRun storage(Storage storage) {

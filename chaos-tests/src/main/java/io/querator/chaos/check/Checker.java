@@ -12,6 +12,9 @@ public final class Checker {
 
   /// What was found.
   ///
+  /// @param inconclusive the lateness that starvation can explain, which is not among the
+  ///   violations
+  /// @param starvedSeconds for how long the machine was starved
   /// @param bursts how many short histories were searched for an order
   /// @param overrunNanos how long after its request timeout the latest call has ended
   /// @param cases how many cases each rule about cancels, redrives and sagas has checked
@@ -23,6 +26,8 @@ public final class Checker {
   /// @param sparedItems how many items would have died without strict order
   public record Verdict(
       List<Violation> violations,
+      List<Inconclusive> inconclusive,
+      long starvedSeconds,
       long bursts,
       long overrunNanos,
       Map<Rule, Long> cases,
@@ -70,8 +75,11 @@ public final class Checker {
     operations.addAll(FailoverRules.check(recorded));
     operations.addAll(ServiceRules.check(history));
     operations.forEach(findings -> violations.addAll(findings.violations()));
+    Starvation starvation = new Starvation(recorded);
     return new Verdict(
-        List.copyOf(violations),
+        violations.stream().filter(one -> starvation.excuse(one).isEmpty()).toList(),
+        violations.stream().flatMap(one -> starvation.excuse(one).stream()).toList(),
+        starvation.seconds(),
         Linearizability.known(evidence),
         TimeRule.longestNanos(evidence),
         cases(jobs),

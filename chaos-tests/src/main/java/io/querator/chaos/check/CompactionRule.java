@@ -38,12 +38,7 @@ final class CompactionRule {
   }
 
   private static long workingNanos(Span uptime, List<Span> stops) {
-    long stopped =
-        stops.stream()
-            .filter(uptime::overlaps)
-            .mapToLong(
-                stop -> Math.min(stop.end(), uptime.end()) - Math.max(stop.start(), uptime.start()))
-            .sum();
-    return Math.max(0, uptime.end() - uptime.start() - FIRST.toNanos() - stopped);
+    long stopped = stops.stream().mapToLong(uptime::nanosWithin).sum();
+    return Math.max(0, uptime.nanos() - FIRST.toNanos() - stopped);
   }
 }

@@ -25,7 +25,7 @@ final class Evidence {
   static final long AFTER_NANOS = 2_000_000_000L;
 
   /// How long a node keeps trying to learn the outcome of a commit.
-  private static final long COMMIT_TIMEOUT_NANOS = 10_000_000_000L;
+  static final long COMMIT_TIMEOUT_NANOS = 10_000_000_000L;
 
   /// The faults that can withhold a node's response without any error for the client.
   private static final Set<String> KEEP_ANSWERS =

@@ -31,8 +31,7 @@ final class TimeRule {
   private static Stream<Entry.Overrun> judged(Evidence evidence) {
     return evidence.overruns().stream()
         .filter(TimeRule::hasReachedANode)
-        .filter(overrun -> !evidence.unanswered(overrun.span()))
-        .filter(overrun -> !evidence.stoodStill(overrun.span()));
+        .filter(overrun -> !evidence.unanswered(overrun.span()));
   }
 
   private static boolean hasReachedANode(Entry.Overrun overrun) {

@@ -47,6 +47,7 @@ import org.jspecify.annotations.Nullable;
   @JsonSubTypes.Type(value = Entry.Change.class, name = "change"),
   @JsonSubTypes.Type(value = Diagnosis.class, name = "diagnosis"),
   @JsonSubTypes.Type(value = ServiceCheck.class, name = "service-check"),
+  @JsonSubTypes.Type(value = MachineLoad.class, name = "machine-load"),
   @JsonSubTypes.Type(value = SeedUptime.class, name = "seed-uptime"),
   @JsonSubTypes.Type(value = WorkflowStart.class, name = "workflow"),
   @JsonSubTypes.Type(value = Attempt.class, name = "attempt"),
@@ -383,8 +384,9 @@ public sealed interface Entry {
     }
   }
 
-  /// The entries that compare the cluster's behavior with what an operator expects.
-  sealed interface Operations extends Entry permits Diagnosis, SeedUptime, ServiceCheck {
+  /// The entries about what an operator sees of the cluster and its machine.
+  sealed interface Operations extends Entry
+      permits Diagnosis, MachineLoad, SeedUptime, ServiceCheck {
     Span span();
   }
 

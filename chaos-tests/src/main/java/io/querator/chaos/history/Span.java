@@ -13,6 +13,11 @@ public record Span(long start, long end) {
     return end - start;
   }
 
+  /// The length of the part that the two have in common.
+  public long nanosWithin(Span other) {
+    return Math.max(0, Math.min(end, other.end) - Math.max(start, other.start));
+  }
+
   /// Whether it was over when the other began.
   public boolean before(Span other) {
     return end < other.start;

@@ -23,6 +23,7 @@ import org.jspecify.annotations.Nullable;
 /// @param unknown calls whose outcome nobody knows
 /// @param spared items that would have died without strict order
 /// @param compactions of the Raft log, added up over the seed nodes
+/// @param inconclusive how often something was late while the machine was starved
 /// @param overrun seconds from the end of a call's request timeout to that of the call, at the most
 public record Figures(
     long calls,
@@ -37,6 +38,8 @@ public record Figures(
     int faults,
     int compactions,
     int violations,
+    int inconclusive,
+    long starvedSeconds,
     double overrun,
     OrderCounts orders,
     SqsCounts sqs,
@@ -76,6 +79,8 @@ public record Figures(
         faults.size(),
         history.stream().mapToInt(one -> one instanceof SeedUptime up ? up.compactions() : 0).sum(),
         verdict.violations().size(),
+        verdict.inconclusive().size(),
+        verdict.starvedSeconds(),
         verdict.overrunNanos() / NANOS_PER_SECOND,
         OrderCounts.of(history),
         SqsCounts.of(history),
@@ -213,7 +218,11 @@ public record Figures(
         unknown,
         bursts,
         overrun,
-        orders.line()
+        (starvedSeconds == 0
+                ? ""
+                : "\n  the machine was starved for %s s; %s findings are inconclusive"
+                    .formatted(starvedSeconds, inconclusive))
+            + orders.line()
             + sqs.line()
             + webhooks.line()
             + workflows.line()

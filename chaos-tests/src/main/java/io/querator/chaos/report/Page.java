@@ -2,9 +2,12 @@ package io.querator.chaos.report;
 
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.ObjectMapper;
+import io.querator.chaos.check.Checker;
+import io.querator.chaos.check.Inconclusive;
 import io.querator.chaos.check.Violation;
 import io.querator.chaos.history.Attempt;
 import io.querator.chaos.history.Entry;
+import io.querator.chaos.history.MachineLoad;
 import io.querator.chaos.history.Result;
 import io.querator.chaos.history.Span;
 import io.querator.chaos.history.WaitAnswer;
@@ -38,6 +41,7 @@ final class Page {
   private final List<Entry> history;
   private final Figures figures;
   private final List<Violation> violations;
+  private final List<Inconclusive> inconclusive;
   private final List<Second> seconds = new ArrayList<>();
   private final StringBuilder html = new StringBuilder();
 
@@ -47,18 +51,20 @@ final class Page {
     int delivered;
     int failed;
     int moves;
+    int loadPercent;
     final Histogram produceMicros = new Histogram(2);
   }
 
-  private Page(List<Entry> history, Figures figures, List<Violation> violations) {
+  private Page(List<Entry> history, Figures figures, Checker.Verdict verdict) {
     this.history = history;
     this.figures = figures;
-    this.violations = violations;
+    violations = verdict.violations();
+    inconclusive = verdict.inconclusive();
     history.forEach(this::count);
   }
 
-  static String of(List<Entry> history, Figures figures, List<Violation> violations) {
-    Page page = new Page(history, figures, violations);
+  static String of(List<Entry> history, Figures figures, Checker.Verdict verdict) {
+    Page page = new Page(history, figures, verdict);
     page.write();
     return page.html.toString();
   }
@@ -78,6 +84,11 @@ final class Page {
       case Entry.Lease lease -> second(lease.span().end()).delivered += lease.items().size();
       case Entry.Next next -> count(next.lease());
       case Entry.Owner owner -> second(owner.at()).moves++;
+      case MachineLoad load -> {
+        for (long at = load.span().start(); at < load.span().end(); at += (long) NANOS_PER_SECOND) {
+          second(at).loadPercent = load.othersPercent();
+        }
+      }
       case Entry.Complete _,
           Entry.Retry _,
           Entry.Extend _,
@@ -120,7 +131,7 @@ final class Page {
   }
 
   private void write() {
-    boolean good = violations.isEmpty();
+    boolean good = violations.isEmpty() && inconclusive.isEmpty();
     html.append(
             "<!doctype html><html lang=\"en\"><meta charset=\"utf-8\"><title>Querator"
                 + " chaos</title>")
@@ -133,7 +144,10 @@ final class Page {
     html.append("<p class=\"")
         .append(good ? "good" : "bad")
         .append("\"><strong>")
-        .append(good ? "No rule is broken." : violations.size() + " violations")
+        .append(
+            good
+                ? "No rule is broken."
+                : violations.size() + " violations, " + inconclusive.size() + " inconclusive")
         .append("</strong></p><pre>")
         .append(escape(figures.toString()))
         .append("</pre>");
@@ -150,7 +164,13 @@ final class Page {
         "#b794f4",
         second -> second.produceMicros.getValueAtPercentile(50) / 1_000.0);
     lane("Partitions that came to an owner", "#b7791f", second -> second.moves);
-    violations();
+    lane("Load in % apart from the run's busiest process", "#4a5568", second -> second.loadPercent);
+    findings("Violations", violations);
+    findings(
+        "Inconclusive",
+        inconclusive.stream()
+            .map(one -> new Violation(one.lateness().rule(), one.text(), one.lateness().evidence()))
+            .toList());
     html.append("</html>\n");
   }
 
@@ -216,12 +236,12 @@ final class Page {
     html.append("\"/></svg>");
   }
 
-  private void violations() {
-    if (violations.isEmpty()) {
+  private void findings(String title, List<Violation> findings) {
+    if (findings.isEmpty()) {
       return;
     }
-    html.append("<h2>Violations</h2>");
-    for (Violation violation : violations.subList(0, Math.min(VIOLATIONS_MAX, violations.size()))) {
+    html.append("<h2>").append(title).append("</h2>");
+    for (Violation violation : findings.subList(0, Math.min(VIOLATIONS_MAX, findings.size()))) {
       html.append("<details><summary class=\"bad\">")
           .append(violation.rule())
           .append(": ")
@@ -233,7 +253,7 @@ final class Page {
       }
       html.append("</pre></details>");
     }
-    if (violations.size() > VIOLATIONS_MAX) {
+    if (findings.size() > VIOLATIONS_MAX) {
       html.append("<p>The rest can be had with <code>chaos check</code>.</p>");
     }
   }

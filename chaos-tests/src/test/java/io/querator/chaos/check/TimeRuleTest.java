@@ -37,13 +37,12 @@ class TimeRuleTest extends WrittenHistory {
   }
 
   @Test
-  void passesACallDuringWhichTheMachineStoodStill() {
+  void findsALateCallOfANodeThatIsAlsoSlowToReportItsStatus() {
     history.add(new Entry.Standstill(span(500, 1_100)));
 
     lease(1_000, 4_900);
 
-    assertThat(broken()).isEmpty();
-    assertThat(Checker.check(history).overrunNanos()).isZero();
+    assertThat(broken()).containsExactly(Rule.A_CALL_ENDS_IN_TIME);
   }
 
   @Test

@@ -17,7 +17,20 @@ import org.w3c.dom.NodeList;
 import org.xml.sax.SAXException;
 
 /// The outcome of one test class, from Maven's XML report.
-record ClassResult(String name, double seconds, int passed, int skipped, List<Failure> failures) {
+///
+/// @param inconclusive the lines in which chaos runs have reported lateness on a starved machine
+record ClassResult(
+    String name,
+    double seconds,
+    int passed,
+    int skipped,
+    List<Failure> failures,
+    List<String> inconclusive) {
+  /// Returns the lines of an output that report an inconclusive chaos run.
+  static List<String> inconclusive(List<String> output) {
+    return output.stream().filter(line -> line.contains("INCONCLUSIVE: ")).distinct().toList();
+  }
+
   /// Returns the results below a directory, by the full name of the class.
   ///
   /// @param maySkip whether a `Class` or `Class#method` may be skipped; otherwise that is a failure
@@ -51,7 +64,12 @@ record ClassResult(String name, double seconds, int passed, int skipped, List<Fa
               .getDocumentElement();
     } catch (SAXException | ParserConfigurationException e) {
       return new ClassResult(
-          name, 0, 0, 0, List.of(Failure.of(name, "unreadable report: " + e.getMessage())));
+          name,
+          0,
+          0,
+          0,
+          List.of(Failure.of(name, "unreadable report: " + e.getMessage())),
+          List.of());
     }
     int passed = 0;
     int skipped = 0;
@@ -76,7 +94,11 @@ record ClassResult(String name, double seconds, int passed, int skipped, List<Fa
       }
     }
     double seconds = Double.parseDouble(suite.getAttribute("time").replace(",", ""));
-    return new ClassResult(name, seconds, passed, skipped, failures);
+    List<String> output =
+        children(suite, "system-out").stream()
+            .flatMap(one -> one.getTextContent().lines())
+            .toList();
+    return new ClassResult(name, seconds, passed, skipped, failures, inconclusive(output));
   }
 
   private static List<String> reason(Element error) {

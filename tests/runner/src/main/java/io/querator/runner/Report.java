@@ -72,6 +72,9 @@ final class Report {
 
   void print(PrintStream out) {
     List<String> lines = new ArrayList<>();
+    for (ClassResult result : results) {
+      result.inconclusive().forEach(line -> lines.add(result.name() + ": " + line));
+    }
     for (Failure failure :
         failures.stream().filter(one -> !one.logs().isEmpty()).limit(FAILURES_WITH_LOGS).toList()) {
       lines.add("The end of the logs of " + failure.title() + ":");

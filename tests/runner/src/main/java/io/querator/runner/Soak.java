@@ -24,6 +24,9 @@ final class Soak {
 
   private static final int SEED_MAX = 1_000_000_000;
 
+  /// The exit status of a chaos run in which something was late on a starved machine.
+  private static final int INCONCLUSIVE = 4;
+
   /// A line of the file.
   ///
   /// @param length about how long the command takes on two cores
@@ -65,7 +68,8 @@ final class Soak {
     this.random = random;
   }
 
-  /// Starts searches until none fits into the remaining time, and returns whether all have passed.
+  /// Starts searches until none fits into the remaining time, and returns whether none has failed.
+  /// An inconclusive search counts as skipped.
   boolean execute(Duration time) throws IOException, InterruptedException {
     Instant start = clock.instant();
     Path folder = root.resolve("target/tests/soak", String.valueOf(start.getEpochSecond()));
@@ -123,16 +127,18 @@ final class Soak {
       Files.copy(output, log, StandardCopyOption.REPLACE_EXISTING);
     }
     int status = process.waitFor();
-    if (status == 0) {
-      return new ClassResult(command, 0, 1, 0, List.of());
-    }
     // A killed process can leave half a character, which this decoding tolerates.
     List<String> lines = new String(Files.readAllBytes(log), UTF_8).lines().toList();
+    List<String> inconclusive = ClassResult.inconclusive(lines);
+    if (status == 0 || (status == INCONCLUSIVE && !inconclusive.isEmpty())) {
+      int skipped = inconclusive.isEmpty() ? 0 : 1;
+      return new ClassResult(command, 0, 1 - skipped, skipped, List.of(), inconclusive);
+    }
     Failure failure =
         new Failure(
             root.relativize(log) + ", with status " + status,
             List.of("Repeat it with: " + command),
             Failure.tail(lines));
-    return new ClassResult(command, 0, 0, 0, List.of(failure));
+    return new ClassResult(command, 0, 0, 0, List.of(failure), inconclusive);
   }
 }

@@ -51,6 +51,15 @@ final class RunTest {
   }
 
   @Test
+  void listsAnInconclusiveChaosRunInTheSummary() throws Exception {
+    outcomes.put("regular/AIT", "<system-out>judging\nINCONCLUSIVE: 1 late\n</system-out>");
+
+    assertThat(run("v1", false)).isTrue();
+
+    assertThat(output).endsWith("AIT: INCONCLUSIVE: 1 late\n3 passed, 0 failed, 0 skipped\n");
+  }
+
+  @Test
   void resumesWithTheClassesThatHaveNoResultAndReportsAll() throws Exception {
     outcomes.keySet().retainAll(List.of("regular/AIT"));
     script = "exit 130";

@@ -59,6 +59,20 @@ final class SoakTest {
   }
 
   @Test
+  void listsAnInconclusiveSearchWithoutFailing() throws Exception {
+    assertThat(soak(2, "2 echo inconclusive: late | tr a-z A-Z; exit 4\n")).isTrue();
+
+    assertThat(output.toString(UTF_8))
+        .endsWith("exit 4: INCONCLUSIVE: LATE\n0 passed, 0 failed, 1 skipped\n");
+  }
+
+  @Test
+  void failsAnInconclusiveSearchWithAViolationAndAnyOtherStatus4() throws Exception {
+    assertThat(soak(2, "2 echo INCONCLUSIVE: late; exit 1\n")).isFalse();
+    assertThat(soak(2, "2 exit 4\n")).isFalse();
+  }
+
+  @Test
   void choosesAPlantedDefect() throws Exception {
     Files.createFile(
         Files.createDirectories(root.resolve("chaos-tests/sabotage")).resolve("no-fence.patch"));
