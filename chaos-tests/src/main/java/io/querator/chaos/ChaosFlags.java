@@ -112,7 +112,7 @@ final class ChaosFlags {
       description =
           "the share of the full rate at which clients add items, 5 to 100; default 100. "
               + "With 0, the run has only the --orders, --webhooks, --workflows, --jobs, "
-              + "--sagas and --deletions that you ask for")
+              + "--sagas, --deletions and --single-attempts that you ask for")
   private int load = 100;
 
   @Option(
@@ -185,6 +185,14 @@ final class ChaosFlags {
           "how often an operator deletes a queue without force and creates it again, while items "
               + "arrive. In between, it draws from the other changing calls. 0 to 200000; default 0")
   private int deletions;
+
+  @Option(
+      names = "--single-attempts",
+      paramLabel = "N",
+      description =
+          "how many items with max_attempts 1 clients produce, whose workers wait for paused "
+              + "nodes, 0 to 200000; default 0")
+  private int singleAttempts;
 
   @Option(
       names = "--report",
@@ -266,7 +274,8 @@ final class ChaosFlags {
         requireNonNullElse(workflows, newFeatures ? (int) time.toSeconds() : 0),
         jobs,
         sagas,
-        deletions);
+        deletions,
+        singleAttempts);
   }
 
   private static Path olderJar(Path root, String name) {

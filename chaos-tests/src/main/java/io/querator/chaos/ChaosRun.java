@@ -23,6 +23,7 @@ import io.querator.chaos.push.WebhookWorkload;
 import io.querator.chaos.report.Report;
 import io.querator.chaos.sqs.SqsWorkload;
 import io.querator.chaos.workflow.WorkflowWorkload;
+import io.querator.chaos.workload.SingleAttemptWorkload;
 import io.querator.chaos.workload.Tasks;
 import io.querator.chaos.workload.Workload;
 import java.io.IOException;
@@ -176,6 +177,11 @@ public final class ChaosRun {
             options.deletions() == 0
                 ? null
                 : new OperatorWorkload(cluster, options.seed(), history, clock);
+        SingleAttemptWorkload singles =
+            options.singleAttempts() == 0
+                ? null
+                : new SingleAttemptWorkload(
+                    cluster.clientUris(), options.mix(false), history, clock, startedAt);
         Tasks examining = new Tasks();
         Tasks counting = new Tasks()) {
       workload.prepare();
@@ -204,6 +210,9 @@ public final class ChaosRun {
       }
       if (operator != null) {
         operator.start(options.deletions(), options.time());
+      }
+      if (singles != null) {
+        singles.start(options.singleAttempts(), options.time(), options.seed());
       }
       workload.start();
       CountDownLatch end = new CountDownLatch(1);
@@ -244,6 +253,9 @@ public final class ChaosRun {
       }
       progress.accept("waiting for the last leases");
       workload.finish();
+      if (singles != null) {
+        singles.finish();
+      }
       if (orders != null) {
         progress.accept("waiting for the last orders");
         orders.finish();

@@ -34,6 +34,7 @@ import org.jspecify.annotations.Nullable;
 /// @param jobs how many jobs clients start, and then cancel or redrive; may be 0
 /// @param sagas how many sagas with checkpoints clients start; may be 0
 /// @param deletions how often an operator deletes and recreates a queue; 0 for no operator
+/// @param singleAttempts how many items with `max_attempts` 1 clients produce; may be 0
 public record Options(
     Storage storage,
     @Nullable Storage second,
@@ -52,7 +53,8 @@ public record Options(
     int workflows,
     int jobs,
     int sagas,
-    int deletions) {
+    int deletions,
+    int singleAttempts) {
   private static final int NODES_MIN = 3;
   private static final int NODES_MAX = 7;
   private static final int LOAD_MIN = 5;
@@ -76,10 +78,10 @@ public record Options(
     }
     if (loadPercent == 0
         && (sqs
-            || IntStream.of(orders, webhooks, workflows, jobs, sagas, deletions)
+            || IntStream.of(orders, webhooks, workflows, jobs, sagas, deletions, singleAttempts)
                 .allMatch(n -> n == 0))) {
       throw new UsageException(
-          "--load 0 needs --orders, --webhooks, --workflows, --jobs, --sagas or --deletions, and cannot be combined with --sqs");
+          "--load 0 needs --orders, --webhooks, --workflows, --jobs, --sagas, --deletions or --single-attempts, and cannot be combined with --sqs");
     }
     if (storage instanceof Storage.Replicated && (second != null || namespaces)) {
       throw new UsageException("--replicated cannot be combined with --second or --namespaces");
@@ -111,6 +113,7 @@ public record Options(
     checkCount("--jobs", jobs, storage, jars);
     checkCount("--sagas", sagas, storage, jars);
     checkCount("--deletions", deletions, storage, jars);
+    checkCount("--single-attempts", singleAttempts, storage, jars);
     for (FaultKind kind : faults) {
       if (kind.needsReplicas() && !(storage instanceof Storage.Replicated)) {
         throw new UsageException(kind.text() + " needs --replicated");
@@ -161,8 +164,8 @@ public record Options(
     return storage instanceof Storage.Own && storage.isStoppable() && !jars.isMixed();
   }
 
-  /// Whether a run can have SQS clients, workflows, jobs, sagas and an operator. Their rules do not
-  /// allow for lost commits, and older versions do not support them.
+  /// Whether a run can have SQS clients, workflows, jobs, sagas, an operator and single attempts.
+  /// Their rules do not allow for lost commits, and older versions do not support them.
   static boolean fitsNewFeatures(Storage storage, Jars jars) {
     return !(storage instanceof Storage.Replicated) && !jars.isMixed();
   }

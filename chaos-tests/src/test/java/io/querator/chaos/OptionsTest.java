@@ -52,6 +52,7 @@ class OptionsTest {
                 300,
                 0,
                 0,
+                0,
                 0));
   }
 
@@ -75,6 +76,7 @@ class OptionsTest {
                 true,
                 24_000,
                 1_200,
+                0,
                 0,
                 0,
                 0));
@@ -118,6 +120,7 @@ class OptionsTest {
     assertThat(of("--load 0 --jobs 7").jobs()).isEqualTo(7);
     assertThat(of("--load 0 --sagas 8").sagas()).isEqualTo(8);
     assertThat(of("--load 0 --deletions 9").deletions()).isEqualTo(9);
+    assertThat(of("--load 0 --single-attempts 6").singleAttempts()).isEqualTo(6);
     assertThatThrownBy(() -> of("--jobs 7 --replicated")).hasMessageContaining("--jobs cannot");
     assertThatThrownBy(() -> of("--sagas -1")).hasMessage("--sagas must be 0 to 200000");
   }

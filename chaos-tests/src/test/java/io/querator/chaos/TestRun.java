@@ -88,6 +88,7 @@ final class TestRun {
         /* workflows= */ 0,
         jobs,
         sagas,
-        /* deletions= */ 0);
+        /* deletions= */ 0,
+        /* singleAttempts= */ 0);
   }
 }

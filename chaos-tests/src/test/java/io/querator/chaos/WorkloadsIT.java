@@ -41,6 +41,17 @@ final class WorkloadsIT {
   }
 
   @Test
+  void handsEveryDeadLetterToAWorkerWhileNodesFreezeAndLinksAreReset() throws Exception {
+    JsonNode report =
+        ChaosCommand.passing(
+            "--minutes 1 --seed 2 --load 0 --single-attempts 3000"
+                + " --faults pause-mid-call,reset-mid-call");
+
+    assertThat(report.requiredAt("/single_attempts/dead").asInt()).isPositive();
+    assertThat(report.requiredAt("/single_attempts/dead_undelivered").asInt()).isZero();
+  }
+
+  @Test
   void keepsItemsWhilePartitionsAreSwappedDuringFaults() throws Exception {
     Path report = Path.of("target", "swaps");
     System.setProperty("querator.swap-millis", "1000");

@@ -29,7 +29,13 @@ final class Evidence {
 
   /// The faults that can withhold a node's response without any error for the client.
   private static final Set<String> KEEP_ANSWERS =
-      Set.of("cut-clients", "pause-node", "pause-leader", "unplug-node", "power-off-node");
+      Set.of(
+          "cut-clients",
+          "pause-node",
+          "pause-leader",
+          "pause-mid-call",
+          "unplug-node",
+          "power-off-node");
 
   private final Map<String, Entry.Queue> queues = new HashMap<>();
   private final Map<String, Item> items = new LinkedHashMap<>();
@@ -39,9 +45,6 @@ final class Evidence {
   private final List<Entry.Scheduled> scheduled = new ArrayList<>();
   private final List<Entry.Owner> owners = new ArrayList<>();
   private final List<Entry.Fenced> fenced = new ArrayList<>();
-
-  /// Lease calls of which nobody knows what they have leased, by queue.
-  private final Map<String, Spans> unknownLeases = new HashMap<>();
 
   /// The `queue.next` calls, by their lease parts.
   private final IdentityHashMap<Entry.Lease, Entry.Next> nexts = new IdentityHashMap<>();
@@ -65,12 +68,6 @@ final class Evidence {
     history.stream().filter(entry -> !FlowRules.judges(entry)).forEach(evidence::take);
     evidence.rests.forEach(evidence::takeRest);
     evidence.faults.sort(Comparator.comparingLong(fault -> fault.span().start()));
-    List<Entry.Lease> unknown =
-        evidence.leases.stream().filter(lease -> lease.result() == Result.UNKNOWN).toList();
-    by(unknown, Entry.Lease::queue)
-        .forEach((queue, leases) ->
-            evidence.unknownLeases.put(
-                queue, new Spans(leases.stream().map(Entry.Lease::span).toList())));
     return evidence;
   }
 
@@ -217,6 +214,10 @@ final class Evidence {
     return fenced;
   }
 
+  List<Entry.Fault> faults() {
+    return faults;
+  }
+
   List<Entry.Overrun> overruns() {
     return overruns;
   }
@@ -243,13 +244,6 @@ final class Evidence {
     return all;
   }
 
-  /// How many lease calls may have leased something between two moments without anybody knowing.
-  /// This includes calls that were abandoned shortly before, which may not have reached a node yet.
-  long unknownLeases(String queue, long from, long to) {
-    Spans spans = unknownLeases.get(queue);
-    return spans == null ? 0 : spans.overlapping(from - AFTER_NANOS, to);
-  }
-
   /// Returns the `queue.next` call of which `lease` is a part.
   Optional<Entry.Next> nextOf(Entry.Lease lease) {
     return Optional.ofNullable(nexts.get(lease));
@@ -260,6 +254,13 @@ final class Evidence {
     return faults.stream()
         .filter(fault -> !fault.planned() || fault.kind().equals("drain-node"))
         .anyMatch(fault -> overlaps(fault.span(), span.start(), span.end()));
+  }
+
+  /// Whether a connection between nodes can have been reset during `span`. A call then loses an
+  /// answer without any delay.
+  boolean resetsLinks(Span span) {
+    return faults.stream()
+        .anyMatch(fault -> fault.kind().equals("reset-mid-call") && fault.span().overlaps(span));
   }
 
   /// Returns the end of a call, or of the faults that were in force then. Those can hold the call's

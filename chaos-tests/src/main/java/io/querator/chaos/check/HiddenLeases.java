@@ -73,6 +73,7 @@ final class HiddenLeases {
     Span span = call.span();
     return call.result() == Result.UNKNOWN
         || call.tookLong()
+        || evidence.resetsLinks(span)
         || (evidence.delaysNodes(span)
             && (call.items().isEmpty() || span.end() - span.start() >= ELSEWHERE_NANOS));
   }

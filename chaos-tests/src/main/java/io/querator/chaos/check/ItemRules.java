@@ -9,6 +9,7 @@ import java.util.EnumSet;
 import java.util.List;
 import java.util.Set;
 import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
 
 /// The rules that are about one item. Used by one thread.
 final class ItemRules {
@@ -22,6 +23,7 @@ final class ItemRules {
 
   private final Evidence evidence;
   private final Holdings holdings;
+  private final UnseenAttempts unseen;
   private final LeaseCounts counts;
   private final List<Violation> violations = new ArrayList<>();
 
@@ -32,6 +34,7 @@ final class ItemRules {
     this.counts = counts;
     this.evidence = evidence;
     this.holdings = new Holdings(evidence);
+    this.unseen = new UnseenAttempts(evidence);
   }
 
   static List<Violation> check(Evidence evidence, Set<String> diedDuringALag, LeaseCounts counts) {
@@ -52,6 +55,7 @@ final class ItemRules {
     checkCompleted(item);
     checkOnce(item);
     checkDue(item);
+    item.deliveries().forEach(delivery -> checkUnexpired(item, delivery.item().leftNanos()));
     List<Delivery> deliveries = evidence.byLife(item);
     for (int i = 1; i < deliveries.size(); i++) {
       checkNext(item, deliveries.get(i - 1), deliveries.get(i));
@@ -144,6 +148,13 @@ final class ItemRules {
     return dueAt != 0 && delivery.call().span().end() < earliest - DUE_SLACK_NANOS;
   }
 
+  private void checkUnexpired(Item item, @Nullable Long leftNanos) {
+    counts.add(Rule.NO_EXPIRED_LEASE_IS_DELIVERED, leftNanos != null);
+    if (leftNanos != null && leftNanos <= 0) {
+      broken(Rule.NO_EXPIRED_LEASE_IS_DELIVERED, item, "it is delivered with no lease left");
+    }
+  }
+
   /// @param next which can only come when the lease of the other is over
   private void checkNext(Item item, Delivery delivery, Delivery next) {
     boolean released = Holdings.mayBeReleased(item, delivery, next);
@@ -184,12 +195,9 @@ final class ItemRules {
         attempts = 0;
       }
       int missing = delivery.item().attempts() - 1 - attempts;
-      long until = delivery.call().span().end();
-      // A broken link can lose a response between two nodes without the client noticing.
-      boolean disturbed = evidence.disturbed(since, until);
-      long unknown = evidence.unknownLeases(queue, since, until);
-      counts.add(Rule.ATTEMPTS_ARE_COUNTED, unknown == 0 && !disturbed);
-      if (missing > unknown && !disturbed) {
+      int excused = unseen.max(queue, since, delivery.call().span().end());
+      counts.add(Rule.ATTEMPTS_ARE_COUNTED, excused == 0);
+      if (missing > excused) {
         broken(
             Rule.ATTEMPTS_ARE_COUNTED,
             item,
@@ -223,10 +231,9 @@ final class ItemRules {
     }
     boolean asked = any(item.retries(), retry -> retry.dead() && retry.result() != Result.FAILED);
     int known = alive.isEmpty() ? 0 : alive.getLast().item().attempts();
-    long unknown =
-        evidence.unknownLeases(
-            queue.name(), item.produces().getFirst().span().start(), Long.MAX_VALUE);
-    if (!asked && (queue.maxAttempts() == 0 || known + unknown < queue.maxAttempts())) {
+    long deadBy = dead.isEmpty() ? Long.MAX_VALUE : dead.getFirst().call().span().end();
+    int excused = unseen.max(queue.name(), item.produces().getFirst().span().start(), deadBy);
+    if (!asked && (queue.maxAttempts() == 0 || queue.maxAttempts() - known > excused)) {
       broken(
           Rule.DEAD_MEANS_GIVEN_UP, item, "it is in the dead queue after " + known + " attempts");
     }

@@ -16,13 +16,16 @@ public enum Rule {
   ONLY_THE_HOLDER_COMPLETES(Kind.SAFETY),
   /// An extend or release reports a lease as lost only if it has expired.
   A_LEASE_LASTS(Kind.SAFETY),
-  /// The n-th lease of an item is its n-th attempt, not counting released leases.
+  /// No response has an item whose lease the node knows to have expired.
+  NO_EXPIRED_LEASE_IS_DELIVERED(Kind.SAFETY),
+  /// The n-th lease of an item is its n-th attempt, not counting released leases. A lease that no
+  /// client received is no attempt, apart from the cases in [UnseenAttempts].
   ATTEMPTS_ARE_COUNTED(Kind.SAFETY),
   /// A delayed item is not leased before it is due, unless it was due within 100 ms when its call
   /// arrived.
   NOTHING_IS_EARLY(Kind.SAFETY),
-  /// An item is in the dead-letter queue only if it was rejected or ran out of attempts, and is
-  /// then no longer in its own queue.
+  /// An item is in the dead-letter queue only if it was rejected or clients have had all its
+  /// attempts, and is then no longer in its own queue.
   DEAD_MEANS_GIVEN_UP(Kind.SAFETY),
   /// An item moves behind later items only after a counted attempt or a delay.
   A_PLACE_IS_KEPT(Kind.SAFETY),

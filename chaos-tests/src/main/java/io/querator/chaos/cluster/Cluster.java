@@ -261,6 +261,11 @@ public final class Cluster implements AutoCloseable {
     return Objects.requireNonNull(clientLinks.get(name), name);
   }
 
+  /// The URLs of those links, which stay the same when a node restarts.
+  public List<URI> clientUris() {
+    return names().stream().map(name -> URI.create("http://" + clientLink(name).entry())).toList();
+  }
+
   /// From one node to another; for a node that is no seed, the link of all who call it.
   public Link peerLink(String from, String to) {
     return Objects.requireNonNull(peerLinks.get(linkKey(from, to)), to);

@@ -17,6 +17,10 @@ public enum FaultKind {
   PAUSE_NODE,
   /// As PAUSE_NODE, of the node that leads.
   PAUSE_LEADER,
+  /// As PAUSE_NODE, while answers are on their way to or from the node.
+  PAUSE_MID_CALL,
+  /// The connections from one node to the others are reset in turn, while answers are on their way.
+  RESET_MID_CALL,
   /// SIGTERM of a node, which starts again later.
   STOP_NODE,
   /// An operator drains a node that hears late of it, and undrains it later.

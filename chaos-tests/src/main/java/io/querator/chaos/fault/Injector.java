@@ -10,6 +10,7 @@ import io.querator.client.QueratorException;
 import io.querator.fault.Condition;
 import io.querator.fault.Link;
 import java.io.IOException;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.LinkedHashSet;
@@ -29,6 +30,7 @@ public final class Injector {
   private static final int SLOW_MILLIS = 40;
   private static final int SLOW_BYTES_PER_SECOND = 2_000_000;
   private static final int LATE_MILLIS = 300;
+  private static final Duration HOLD_BEFORE_PAUSE = Duration.ofMillis(700);
   private static final String START = "start-node";
   private static final int TINY_FILE_BYTES = 4_096;
   private static final long NANOS_PER_MILLI = 1_000_000;
@@ -175,6 +177,8 @@ public final class Injector {
       case WIPE_NODE -> killed(step, any(step), true);
       case PAUSE_NODE -> paused(step, any(step));
       case PAUSE_LEADER -> paused(step, leader(step));
+      case PAUSE_MID_CALL -> pausedMidCall(step, any(step));
+      case RESET_MID_CALL -> resetMidCall(step, any(step));
       case STOP_NODE -> stopped(step, any(step));
       case DRAIN_NODE -> drained(step, any(step));
       case ROLLING_RESTART -> rollingRestart(step);
@@ -413,6 +417,32 @@ public final class Injector {
         node,
         () -> cluster.node(node).signal("STOP"),
         () -> cluster.node(node).signal("CONT"));
+  }
+
+  /// The node freezes before it learns of its commits, or before answers between it and the other
+  /// nodes arrive.
+  private void pausedMidCall(Plan.Step step, String node) throws IOException, InterruptedException {
+    Function<String, List<Link>> linksOfNode =
+        step.choice() % 4 == 0 ? cluster::databaseLinks : this::linksOf;
+    List<Link> links = node.isEmpty() ? List.of() : linksOfNode.apply(node);
+    onNode(
+        step,
+        node,
+        () -> {
+          AnswerLoss.hold(links, HOLD_BEFORE_PAUSE);
+          cluster.node(node).signal("STOP");
+          // The node finds these answers when it resumes, by which time their leases can be over.
+          linksFrom(node).stream().filter(links::contains).forEach(Link::heal);
+        },
+        () -> {
+          links.forEach(Link::heal);
+          cluster.node(node).signal("CONT");
+        });
+  }
+
+  private void resetMidCall(Plan.Step step, String node) throws IOException, InterruptedException {
+    AnswerLoss loss = new AnswerLoss(node.isEmpty() ? List.of() : linksFrom(node));
+    onNode(step, node, loss::start, loss::stop);
   }
 
   private void stopped(Plan.Step step, String node) throws IOException, InterruptedException {

@@ -129,10 +129,17 @@ public sealed interface Entry {
     public boolean tookLong() {
       return span.nanos() >= OWNER_TIMEOUT.toNanos();
     }
+
+    /// Whether the client got no response at all, so that a node may take its items for delivered.
+    /// A node that responds with an unknown outcome knows that it has delivered nothing.
+    public boolean gotNoResponse() {
+      return result == Result.UNKNOWN && (answer == null || answer.startsWith("0 "));
+    }
   }
 
   /// @param deadline in milliseconds since 1970, as the client was given it
-  record Leased(String payload, String id, int attempts, long deadline) {}
+  /// @param leftNanos the response's `lease_left`, or null if it may come from an older version
+  record Leased(String payload, String id, int attempts, long deadline, @Nullable Long leftNanos) {}
 
   /// Payload and id of an item, by the lease that the client has or had.
   record Held(String payload, String id) {}

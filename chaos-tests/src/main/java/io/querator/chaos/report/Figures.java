@@ -48,6 +48,7 @@ public record Figures(
     JobCounts jobs,
     SagaCounts sagas,
     OperatorCounts operator,
+    SingleAttemptCounts singleAttempts,
     LeaseCoverage leaseCoverage,
     Coverage coverage,
     Coverage operationsCoverage,
@@ -89,6 +90,7 @@ public record Figures(
         JobCounts.of(history),
         SagaCounts.of(history),
         OperatorCounts.of(history),
+        SingleAttemptCounts.of(history),
         LeaseCoverage.of(verdict),
         Coverage.of(verdict.cases()),
         Coverage.of(verdict.operationsCases()),
@@ -229,6 +231,7 @@ public record Figures(
             + jobs.line()
             + sagas.line()
             + operator.line()
+            + singleAttempts.line()
             + changes.line()
             + (spared == 0
                 ? ""

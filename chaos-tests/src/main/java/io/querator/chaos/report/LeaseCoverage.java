@@ -7,8 +7,8 @@ import java.util.TreeMap;
 
 /// The share of the leased items that the rules with exemptions have checked in full.
 ///
-/// @param leases how often the basic clients have leased an item, outside of bursts and flow
-///   control
+/// @param leases how often the basic clients and those of single attempts have leased an item,
+///   outside of bursts and flow control
 public record LeaseCoverage(long leases, Map<Rule, Long> checked) {
   static LeaseCoverage of(Checker.Verdict verdict) {
     return new LeaseCoverage(verdict.leases(), new TreeMap<>(verdict.checkedLeases()));

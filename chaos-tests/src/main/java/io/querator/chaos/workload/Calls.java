@@ -115,7 +115,7 @@ final class Calls {
         queue.name(),
         batch,
         answer == null ? 0 : answer.getPartition(),
-        answer == null ? List.of() : answer.getItemsList().stream().map(Calls::leased).toList(),
+        answer == null ? List.of() : answer.getItemsList().stream().map(this::leased).toList(),
         ended.result(),
         ended.text());
   }
@@ -227,12 +227,13 @@ final class Calls {
     }
   }
 
-  private static Entry.Leased leased(QueueLeaseItem item) {
+  private Entry.Leased leased(QueueLeaseItem item) {
     return new Entry.Leased(
         item.getBytes().toStringUtf8(),
         item.getId(),
         item.getAttempts(),
-        millis(item.getLeaseDeadline()));
+        millis(item.getLeaseDeadline()),
+        run.mix().upgrade() ? null : GoDuration.parse(item.getLeaseLeft()).toNanos());
   }
 
   private static long millis(Timestamp timestamp) {

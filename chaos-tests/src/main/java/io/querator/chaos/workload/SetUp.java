@@ -1,5 +1,6 @@
 package io.querator.chaos.workload;
 
+import io.querator.chaos.history.Entry;
 import io.querator.client.Outcome;
 import io.querator.client.QueratorClient;
 import io.querator.client.QueratorException;
@@ -11,6 +12,7 @@ import io.querator.client.message.QueueInfo;
 /// because the load balancer resets the connections to a node whose health check is slow.
 public final class SetUp {
   private static final int PUSH_ATTEMPTS = 10;
+  private static final String EXPIRE_TIMEOUT = "24h";
 
   private SetUp() {}
 
@@ -26,6 +28,19 @@ public final class SetUp {
         throw e;
       }
     }
+  }
+
+  static void createQueue(QueratorClient client, Entry.Queue queue) {
+    createQueue(
+        client,
+        QueueInfo.newBuilder()
+            .setQueueName(queue.name())
+            .setLeaseTimeout(queue.leaseMillis() + "ms")
+            .setExpireTimeout(EXPIRE_TIMEOUT)
+            .setDeadQueue(queue.deadQueue())
+            .setMaxAttempts(queue.maxAttempts())
+            .setRequestedPartitions(queue.partitions())
+            .build());
   }
 
   /// Turns push delivery on. The client does not repeat this call by itself, because the repeat

@@ -41,7 +41,6 @@ public final class Workload implements AutoCloseable {
   private static final int BURST_PAUSE_MILLIS = 3_000;
   private static final int DRAIN_BATCH = 1_000;
   private static final Duration POLL_TIMEOUT = Duration.ofMillis(500);
-  private static final String EXPIRE_TIMEOUT = "24h";
 
   /// How long the last leases and calls may take to be over; many times what is needed.
   private static final Duration DRAIN = Duration.ofMinutes(1);
@@ -144,16 +143,7 @@ public final class Workload implements AutoCloseable {
   }
 
   private void create(QueratorClient by, Entry.Queue queue) {
-    SetUp.createQueue(
-        by,
-        QueueInfo.newBuilder()
-            .setQueueName(queue.name())
-            .setLeaseTimeout(queue.leaseMillis() + "ms")
-            .setExpireTimeout(EXPIRE_TIMEOUT)
-            .setDeadQueue(queue.deadQueue())
-            .setMaxAttempts(queue.maxAttempts())
-            .setRequestedPartitions(queue.partitions())
-            .build());
+    SetUp.createQueue(by, queue);
     run.history().add(queue);
   }
 

@@ -159,6 +159,17 @@ class CheckerTest extends WrittenHistory {
   }
 
   @Test
+  void findsADeliveredLeaseThatHasExpired() {
+    produce(0, 1, Result.OK, "a", "b").rest("one", List.of("a", "b"));
+    lease(2, 3, new Entry.Leased("a", "1", 1, 0, 1_000L));
+    assertThat(broken()).isEmpty();
+
+    lease(4, 5, new Entry.Leased("b", "2", 1, 0, 0L));
+
+    assertThat(broken()).containsExactly(Rule.NO_EXPIRED_LEASE_IS_DELIVERED);
+  }
+
+  @Test
   void findsWhatIsEarly() {
     produce(0, 1, Result.OK, 500, "a").lease(2, 300, item("a", 1, 1)).rest("one", List.of("a"));
 

@@ -20,7 +20,7 @@ class FlowRulesTest {
   }
 
   private Entry.Held lease(long millis, String payload) {
-    Entry.Leased item = new Entry.Leased(payload, "id" + millis, 1, 0);
+    Entry.Leased item = new Entry.Leased(payload, "id" + millis, 1, 0, null);
     history.add(new Entry.Lease(at(millis), 1, QUEUE, 1, 0, List.of(item), Result.OK, null));
     return new Entry.Held(payload, item.id());
   }

@@ -27,7 +27,7 @@ class StrictOrderRuleTest {
   }
 
   private List<Entry.Held> lease(long millis, String payload) {
-    Entry.Leased item = new Entry.Leased(payload, "id" + millis, 1, 0);
+    Entry.Leased item = new Entry.Leased(payload, "id" + millis, 1, 0, null);
     written.lease(QUEUE, millis, millis + 1, item);
     return List.of(new Entry.Held(payload, item.id()));
   }

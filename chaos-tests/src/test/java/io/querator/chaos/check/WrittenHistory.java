@@ -57,7 +57,7 @@ class WrittenHistory {
   }
 
   static Entry.Leased item(String payload, int position, int attempts) {
-    return new Entry.Leased(payload, id(position), attempts, 0);
+    return new Entry.Leased(payload, id(position), attempts, 0, null);
   }
 
   /// A KSUID of 27 digits whose last bytes are the position.

@@ -66,6 +66,17 @@ final class SimulationIT {
   }
 
   @Test
+  @Tag("long")
+  void handsEveryDeadLetterToAWorkerWhileNodesFreezeAndLinksAreReset() throws Exception {
+    Run run = simulate("--seed 2 --faults pause-mid-call,reset-mid-call --single-attempts 3000");
+
+    assertThat(run.status).as(run.output).isZero();
+    assertThat(Path.of("../../target/simulation/seed-2/log"))
+        .content()
+        .contains(" dead letters, 0 of them never delivered");
+  }
+
+  @Test
   void passesAHandover() throws Exception {
     passes("handover");
   }

@@ -37,7 +37,8 @@ final class ChaosScenario {
 
   private ChaosScenario() {}
 
-  private record Clients(int load, int workflows, int jobs, int sagas, int deletions) {}
+  private record Clients(
+      int load, int workflows, int jobs, int sagas, int deletions, int singleAttempts) {}
 
   static void run(Options options, Journal journal) throws IOException, InterruptedException {
     journal.note(options.toString());
@@ -78,7 +79,8 @@ final class ChaosScenario {
         clients.workflows,
         clients.jobs,
         clients.sagas,
-        clients.deletions);
+        clients.deletions,
+        clients.singleAttempts);
   }
 
   private static List<FaultKind> chooseFaults(RandomGenerator random) {
@@ -107,21 +109,24 @@ final class ChaosScenario {
         || flags.workflows != null
         || flags.jobs != null
         || flags.sagas != null
-        || flags.deletions != null) {
+        || flags.deletions != null
+        || flags.singleAttempts != null) {
       return new Clients(
           requireNonNullElse(flags.load, 0),
           requireNonNullElse(flags.workflows, 0),
           requireNonNullElse(flags.jobs, 0),
           requireNonNullElse(flags.sagas, 0),
-          requireNonNullElse(flags.deletions, 0));
+          requireNonNullElse(flags.deletions, 0),
+          requireNonNullElse(flags.singleAttempts, 0));
     }
     int seconds = (int) time(flags).toSeconds();
-    return switch (random.nextInt(5)) {
-      case 0 -> new Clients(random.nextInt(5, 11), 0, 0, 0, 0);
-      case 1 -> new Clients(0, seconds, 0, 0, 0);
-      case 2 -> new Clients(0, 0, 3 * seconds, 0, 0);
-      case 3 -> new Clients(0, 0, 0, seconds, 0);
-      default -> new Clients(0, 0, 0, 0, 2 * seconds);
+    return switch (random.nextInt(6)) {
+      case 0 -> new Clients(random.nextInt(5, 11), 0, 0, 0, 0, 0);
+      case 1 -> new Clients(0, seconds, 0, 0, 0, 0);
+      case 2 -> new Clients(0, 0, 3 * seconds, 0, 0, 0);
+      case 3 -> new Clients(0, 0, 0, seconds, 0, 0);
+      case 4 -> new Clients(0, 0, 0, 0, 2 * seconds, 0);
+      default -> new Clients(0, 0, 0, 0, 0, 50 * seconds);
     };
   }
 }

@@ -35,7 +35,7 @@ public final class SeedFlags {
       names = "--load",
       paramLabel = "PERCENT",
       description =
-          "as for ./querator chaos, like the next four options. If you give none of the five, "
+          "as for ./querator chaos, like the next five options. If you give none of the six, "
               + "the seed chooses the clients")
   @Nullable Integer load;
 
@@ -54,6 +54,12 @@ public final class SeedFlags {
       description = "how often an operator deletes and recreates a queue")
   @Nullable Integer deletions;
 
+  @Option(
+      names = "--single-attempts",
+      paramLabel = "N",
+      description = "how many items with one attempt to produce")
+  @Nullable Integer singleAttempts;
+
   /// Returns the options that have been given.
   public List<String> arguments() {
     List<String> arguments = new ArrayList<>();
@@ -67,6 +73,7 @@ public final class SeedFlags {
     add(arguments, "--jobs", jobs);
     add(arguments, "--sagas", sagas);
     add(arguments, "--deletions", deletions);
+    add(arguments, "--single-attempts", singleAttempts);
     return arguments;
   }
 
