@@ -26,14 +26,9 @@ export function parseDuration(text: string): number {
   return parts.reduce((sum, [, number, unit = ""]) => sum + Number(number) * (UNITS[unit] ?? 0), 0);
 }
 
-/** Converts a time by `performance.now()` for another thread, whose clock may start elsewhere. */
-export function sharedTime(time: number): number {
-  return performance.timeOrigin + time;
-}
-
-/** Takes a time from `sharedTime`. */
+/** Takes a time by `performance.now()`, which is the same clock in all threads of a process. */
 export function hasPassed(time: number): boolean {
-  return sharedTime(performance.now()) >= time;
+  return performance.now() >= time;
 }
 
 /** Waits for a promise, but no longer than `ms`. */

@@ -1,4 +1,4 @@
-import { checkReturned } from "../base/returned-values.js";
+import { checkReturned, ReturnedFailure } from "../base/returned-values.js";
 import type { StepContext } from "./attempt-state.js";
 import type { Thrown } from "./error-rules.js";
 import type { Steps } from "./step-methods.js";
@@ -62,8 +62,11 @@ export class StepRunner {
       });
     } catch (error) {
       if (!this.#workflow) throw error;
+      const { branches } = this.#workflow.context;
+      // If a middleware returns the error of a step, that step still decides how the attempt ends.
+      const repeatsFailure = branches.failure && error instanceof ReturnedFailure;
       // A wait that begins while the handler's error passes through the middleware must not hide that error.
-      const passedThrough = this.#original && !this.#workflow.context.branches.isHalt(error);
+      const passedThrough = this.#original && !repeatsFailure && !branches.isHalt(error);
       if (passedThrough || this.#workflow.counts(error)) thrown = { error };
     } finally {
       this.#ended = true;

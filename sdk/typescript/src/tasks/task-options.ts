@@ -1,5 +1,6 @@
 import { checkedMs, TIMER_MS_MAX } from "../base/durations.js";
 import { checkOptions, type OptionNames } from "../base/option-checks.js";
+import { returnedError, ReturnedFailure } from "../base/returned-values.js";
 import { checkRules } from "../base/strictness.js";
 import { describe } from "../base/verdicts.js";
 import { warnOnce } from "../base/warnings.js";
@@ -126,6 +127,10 @@ export function taskLimits(options: TaskOptions, queue: QueueOptions): Limits {
 /** Never throws, because a mistake in `retryOn` must neither end the worker nor dead-letter the job. */
 export function isRetried({ retryOn }: TaskOptions, thrown: unknown): boolean {
   try {
+    if (thrown instanceof ReturnedFailure) {
+      const error = returnedError(thrown);
+      return !error || isRetried({ retryOn }, error);
+    }
     if (typeof retryOn === "function") return Boolean(retryOn(thrown));
     return retryOn?.some((type) => thrown instanceof type) ?? true;
   } catch (error) {

@@ -1,7 +1,7 @@
 import type { FailureHandler } from "../base/messages.js";
 import { checkOptions } from "../base/option-checks.js";
 import { Done, Split, type NextItem } from "../base/outputs.js";
-import { checkReturned, ReturnedFailure } from "../base/returned-values.js";
+import { checkReturned } from "../base/returned-values.js";
 import { Reject } from "../base/verdicts.js";
 import type { ProduceOptions } from "../client/client.js";
 import { HANDLER_SUFFIX } from "../client/failure-handlers.js";
@@ -129,7 +129,7 @@ export class Task<P, R = unknown, PO = Stored<P>, RO = Stored<R>> {
       ...this.#routeSettings(),
       checksResult: Boolean(this.#result),
       limits: taskLimits(this.#options, this.#tasks.settings),
-      retries: (thrown: unknown) => isRetried(this.#options, thrown instanceof ReturnedFailure ? thrown.cause : thrown),
+      retries: (thrown: unknown) => isRetried(this.#options, thrown),
       schedule: this.#schedule(),
     });
   }

@@ -1,4 +1,3 @@
-import { sharedTime } from "../base/durations.js";
 import { endsWorker, QueratorError } from "../base/errors.js";
 import { aboutJob } from "../base/log.js";
 import type { Counts, Verdict } from "../base/verdicts.js";
@@ -99,7 +98,7 @@ export class Deliveries {
     const key = this.#delivered++ * this.#slots.count + slot;
     const { queue, partition, item } = lease;
     const handled = this.#inbox.expect(key);
-    this.report({ type: "start", key, queue, partition, item, startBy: sharedTime(lease.deadline) });
+    this.report({ type: "start", key, queue, partition, item, startBy: lease.deadline });
     const removed = this.#finish(key, lease, this.#runs.watch(key, lease, handled));
     // This reaction precedes those of the caller, which start other items.
     void handled.then(({ verdict }) => this.#holds.note(lease, verdict, removed));

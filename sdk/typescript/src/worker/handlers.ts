@@ -1,5 +1,6 @@
 import type { QueueLeaseItem } from "../base/messages.js";
 import { Done, Split } from "../base/outputs.js";
+import { checkReturned } from "../base/returned-values.js";
 import { checkRules, type StepRules, type Strictness } from "../base/strictness.js";
 import { attempt, describe, GiveBack, RetryLater } from "../base/verdicts.js";
 import type { QueueOptions } from "../client/queues.js";
@@ -64,7 +65,10 @@ export type Handlers<T = unknown> = Handler<T> | Route | Readonly<Record<string,
 // eslint-disable-next-line @typescript-eslint/no-explicit-any -- each kind has a payload type of its own
 export type JobHandlers<T = unknown> = JobHandler<T> | Route | Readonly<Record<string, JobHandler<any> | Route>>;
 
-/** Runs around each handler. It must return or await `next()`. If it calls that again, the payload is decoded again. */
+/**
+ * Runs around each handler. It must return or await `next()`. If it calls that again, the payload is decoded again. As in a
+ * handler, a returned error or rejected result retries the item.
+ */
 export type Middleware = (item: Item, next: () => Promise<unknown>) => Promise<unknown>;
 
 /**
@@ -185,10 +189,12 @@ export class Router {
     };
     const from = async (index: number): Promise<unknown> => {
       const layer = this.#middleware[index];
+      if (!layer) return (returned = await supervise(() => route.handler(item)));
       let calls = 0;
-      return layer
-        ? await around(layer, item, () => (calls++ === 0 ? from : again)(index + 1))
-        : (returned = await supervise(() => route.handler(item)));
+      const value = await around(layer, item, () => (calls++ === 0 ? from : again)(index + 1));
+      // `supervise` has judged the handler's own value.
+      if (value !== returned) checkReturned(value, "middleware");
+      return value;
     };
     const outer = await from(0);
     // A middleware that only awaits `next()` must not lose the handler's follow-ups or parts.

@@ -97,7 +97,7 @@ export interface Start {
   queue: string;
   partition: number;
   item: QueueLeaseItem;
-  /** When the lease ends unless it is extended, as a `sharedTime`. The report of a lost lease can come too late. */
+  /** When the lease ends unless it is extended, by `performance.now()`. The report of a lost lease can come too late. */
   startBy: number;
 }
 

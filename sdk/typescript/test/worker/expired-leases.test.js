@@ -1,6 +1,8 @@
 // No handler starts for an item whose lease has run out.
 import assert from "node:assert/strict";
+import { once } from "node:events";
 import { test } from "node:test";
+import { Worker as Thread } from "node:worker_threads";
 import { BatchWorker, Worker } from "querator";
 import { ids, scripted, settled, start } from "../scripted-node.js";
 import { nodeTest, until } from "../support.js";
@@ -70,6 +72,15 @@ test("the halves of a batch do not start if its leases have run out", async (t) 
   const [pause, node] = [pausable(t), scripted({ q: [[{ id: "a" }, { id: "b" }]] })];
 
   assert.deepEqual(await callsOf(t, node, 2, WORKERS[1], () => assert.fail(pause())), ["a b"]);
+});
+
+test("threads share the clock by which they pass each other the end of a lease", async () => {
+  const before = performance.now();
+  const thread = new Thread("require('node:worker_threads').parentPort.postMessage(performance.now())", { eval: true });
+
+  const [inThread] = await once(thread, "message");
+
+  assert.ok(before <= inThread && inThread <= performance.now());
 });
 
 nodeTest("the release of an expired lease does not end the next one", async ({ client, newQueue }) => {

@@ -3,7 +3,7 @@ import assert from "node:assert/strict";
 import { test } from "node:test";
 import { setImmediate as nextTurn } from "node:timers/promises";
 import { runInNewContext } from "node:vm";
-import { Done, GiveBack, Reject, Tasks, Worker } from "querator";
+import { Done, GiveBack, Reject, RetryLater, Tasks, Worker } from "querator";
 import { runBatch, runItem } from "querator/testing";
 import { z } from "zod";
 import { scripted, settled, start } from "../scripted-node.js";
@@ -32,7 +32,8 @@ for (const [name, run] of Object.entries(RUNNERS)) {
       () => ({ data: null, error: boom() }),
       () => Promise.allSettled([1, Promise.reject(boom())]),
       () => Promise.allSettled([Promise.reject("boom")]),
-      () => ({ status: "rejected", reason: "boom" }),
+      () => ({ status: "rejected", reason: boom() }),
+      () => ({ mail: { status: "rejected", reason: boom() } }),
       () => ({ batchItemFailures: [{ itemIdentifier: "boom" }] }),
     ]) {
       const { action, error } = await run(handler);
@@ -83,10 +84,72 @@ test("other values complete the item, and are not consumed", async (t) => {
   assert.equal(touch.mock.callCount(), 0);
 });
 
+test("outside an array, a status of rejected is data unless its reason is an error", async () => {
+  const refusal = { status: "rejected", reason: "no credit" };
+  for (const value of [refusal, { payment: refusal }, new Map([[1, refusal]]), new Set([refusal])]) {
+    for (const run of [RUNNERS.plain, RUNNERS.batch]) assert.equal((await run(() => value)).action, "complete");
+  }
+  assert.equal((await RUNNERS.task(() => refusal)).action, "complete");
+});
+
+test("only the first 1,000 entries of a Map or Set are judged", async () => {
+  for (const collect of [(values) => new Map(values.entries()), (values) => new Set(values)]) {
+    const actionAfter = async (count) => (await RUNNERS.plain(() => collect([...Array(count).keys(), boom()]))).action;
+    assert.deepEqual([await actionAfter(999), await actionAfter(1000)], ["retry", "complete"]);
+  }
+});
+
+test("the error about a Map or Set says that it may have been returned by accident", async () => {
+  const hint = /an arrow function may have returned .* by accident.*braces/;
+  for (const finding of [boom(), Promise.resolve()]) {
+    assert.match((await RUNNERS.plain(() => new Map().set(1, finding))).error, hint);
+    assert.match((await RUNNERS.batch(() => new Set().add(finding))).error, hint);
+    assert.doesNotMatch((await RUNNERS.plain(() => [finding])).error, hint);
+  }
+});
+
+const RETURNING_MIDDLEWARE = [
+  (_, next) => Promise.allSettled([next(), 1]),
+  (_, next) => next().catch((error) => error),
+];
+
+test("what a middleware returns is judged too", async () => {
+  const silent = async (_, next) => void (await next());
+  for (const wrap of [(handler) => handler, task]) {
+    const run = (handler, ...middleware) => runItem(wrap(handler), {}, { middleware });
+    for (const layer of RETURNING_MIDDLEWARE) {
+      for (const layers of [[layer], [silent, layer], [layer, silent]]) {
+        const { action, error } = await run(() => Promise.reject(boom()), ...layers);
+        assert.equal(action, "retry");
+        assert.match(error, /a middleware returned .*throw the error.*boom/);
+        assert.equal((await run(() => 1, ...layers)).action, "complete");
+      }
+    }
+    const { action, error } = await run(String, (_, next) => [next()]);
+    assert.equal(action, "reject");
+    assert.match(error, /a middleware returned unfinished work/);
+  }
+});
+
+test("a middleware that returns a step's error keeps the ending of the attempt", async (t) => {
+  processWarnings(t);
+  for (const strict of [false, "0.6"]) {
+    for (const layer of RETURNING_MIDDLEWARE) {
+      const actionOf = async (handler) => (await runItem(handler, {}, { strict, middleware: [layer] })).action;
+      const failing = (error, options) => (item) => item.once("a", () => Promise.reject(error), options);
+      assert.equal(await actionOf((item) => item.waitFor("approval")), "split");
+      assert.equal(await actionOf(failing(boom())), "retry");
+      assert.equal(await actionOf(failing(boom(), { attempts: 2 })), strict ? "release" : "retry");
+      assert.equal(await actionOf(failing(new GiveBack(), { attempts: 2 })), "release");
+      if (strict) assert.equal(await actionOf(failing(new GiveBack())), "release");
+    }
+  }
+});
+
 test("Done can hold data that looks like a failure, but no error or promise", async (t) => {
   processWarnings(t);
   const actionOf = async (result) => (await RUNNERS.task(() => new Done(result))).action;
-  assert.equal(await actionOf({ status: "rejected", reason: "no credit" }), "complete");
+  assert.equal(await actionOf([{ status: "rejected", reason: "no credit" }]), "complete");
   assert.equal(await actionOf(await Promise.allSettled([Promise.reject(boom())])), "retry");
   assert.equal(await actionOf([Promise.resolve()]), "reject");
 });
@@ -100,6 +163,21 @@ test("a task's retryOn applies to the failure that was returned", async () => {
       )
     ).action;
   assert.deepEqual([await actionOf(RangeError), await actionOf(TypeError)], ["retry", "reject"]);
+});
+
+test("a task's retryOn does not apply to a returned verdict, or to a failure without an error", async () => {
+  for (const value of [
+    { batchItemFailures: [{ itemIdentifier: "a" }] },
+    [{ status: "rejected", reason: "boom" }],
+    new RetryLater(1000),
+    new GiveBack(),
+    new Reject("boom"),
+  ]) {
+    const handler = task(() => value, { retryOn: [RangeError] });
+    for (const middleware of [[], RETURNING_MIDDLEWARE]) {
+      assert.equal((await runItem(handler, {}, { middleware })).action, "retry");
+    }
+  }
 });
 
 test("a batch is split for a returned failure, but not for unfinished work", async (t) => {

@@ -1,4 +1,4 @@
-import { atMost, sharedTime } from "../../base/durations.js";
+import { atMost } from "../../base/durations.js";
 import { aboutJob } from "../../base/log.js";
 import type { CancelReason } from "../../steps/item.js";
 import { groupKey, type Lease, type LeaseKeeper } from "../lease-extension.js";
@@ -71,7 +71,7 @@ export class RunningCalls {
     };
     this.#calls.set(key, (batch.call = call));
     this.#slots.clear(key);
-    const startBy = sharedTime(Math.min(...indexes.map((index) => leases[index]!.deadline)));
+    const startBy = Math.min(...indexes.map((index) => leases[index]!.deadline));
     const delivered = earlier ? undefined : this.#deliver(batch, leases[0]!.queue);
     this.report({ type: "call", key, indexes, startBy, batch: delivered });
     const first = await Promise.race([call.answered.promise, call.interrupted.promise]);
