@@ -149,7 +149,7 @@ groups:
         for: 5m
         labels: {severity: warning}
         annotations:
-          summary: In queue {{ or $labels.queue "(other queues)" }}, items that keep failing block {{ $value }} of the groups.
+          summary: In queue {{ or $labels.queue "(other queues)" }}, items that keep failing or being given back block {{ $value }} of the groups.
           description: querator explain {{ or $labels.queue "QUEUE" }} names the groups and their items. Deploy a fix, or skip an item with querator cancel.
       - alert: QueratorOutboxStalled
         expr: outbox_stalled_seconds{job="querator"} >= 20 or outbox_up{job="querator"} == 0

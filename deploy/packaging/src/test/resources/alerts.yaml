@@ -56,7 +56,7 @@ tests:
         exp_alerts:
           - exp_labels: {job: querator, queue: orders, severity: warning}
             exp_annotations:
-              summary: In queue orders, items that keep failing block 3 of the groups.
+              summary: In queue orders, items that keep failing or being given back block 3 of the groups.
               description: querator explain orders names the groups and their items. Deploy a fix, or skip an item with querator cancel.
   # The seed node c is cut off from a and b at 2 m.
   - interval: 1m

@@ -175,7 +175,7 @@ record FlowReasons(QueueLineup lineup, QueueDefinition definition) {
                       behind),
               (hasFailed
                       ? ""
-                      : "The workers may meet a rate limit, or may not know its kind or arguments. ")
+                      : "The workers may have hit a rate limit, may be retrying one of its steps, or may not know its kind or arguments. ")
                   + "With strict_order, the group continues only when that item succeeds or is cancelled.")
           .toBuilder()
           .setId(group.getId())

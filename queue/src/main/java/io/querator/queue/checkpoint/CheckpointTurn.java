@@ -177,7 +177,14 @@ public final class CheckpointTurn {
     }
     String origin = records.origin(write.id());
     memory.checkpoints.remember(write.id().position(), records.index(origin));
-    return writer.write(origin, write.checkpoint(), write.replace());
+    WriteResult result = writer.write(origin, write.checkpoint(), write.replace());
+    // A finished step is written once. SDKs write the record of a failed attempt with `replace`.
+    boolean isProgress =
+        !write.replace() && result instanceof WriteResult.Stored stored && stored.created();
+    if (isProgress && memory.hasFlow()) {
+      memory.flow().clearStrikes(write.id().position(), turn.changes());
+    }
+    return result;
   }
 
   private WriteResult signal(CheckpointRequest.Signal signal) {

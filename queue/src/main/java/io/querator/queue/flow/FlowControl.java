@@ -244,9 +244,21 @@ public final class FlowControl {
 
   /// Lets the row of `delay` be leased now. The row keeps its place in its group.
   public void endDelay(GroupHeadMarker delay, TurnChanges changes) {
-    changes.endLease(delay.id());
-    groups.remove(delay);
-    addMarker(delay.head(), delay.place(), Command.AT_ONCE, delay.strikes(), changes);
+    replaceWithoutDelay(delay, delay.strikes(), changes);
+  }
+
+  /// Resets the [GroupHeadMarker#strikes] of the job that is leased at `position`.
+  public void clearStrikes(long position, TurnChanges changes) {
+    GroupHeadMarker marker = groups.markerOf(position);
+    if (marker != null && marker.strikes() > 0) {
+      replaceWithoutDelay(marker, 0, changes);
+    }
+  }
+
+  private void replaceWithoutDelay(GroupHeadMarker marker, int strikes, TurnChanges changes) {
+    changes.endLease(marker.id());
+    groups.remove(marker);
+    addMarker(marker.head(), marker.place(), Command.AT_ONCE, strikes, changes);
   }
 
   /// Makes a waiting row that has no marker sort at `place`.

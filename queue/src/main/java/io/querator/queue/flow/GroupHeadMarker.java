@@ -13,9 +13,9 @@ import io.querator.storage.state.StoredLease;
 ///
 /// @param place the position that the item had when it first entered its subqueue
 /// @param until the group is blocked until this time, by the loop's clock
-/// @param strikes with `strict_order`, how often the item was released since its last split, or the
-///   maximum if it would otherwise have died or has failed many times. It only decides whether the
-///   group is reported as blocked
+/// @param strikes with `strict_order`, how often the item was released since its last split or
+///   finished step, or the maximum if it would otherwise have died or has failed many times. It
+///   only decides whether the group is reported as blocked
 public record GroupHeadMarker(long id, long place, ItemHead head, long until, int strikes) {
   public static boolean is(StoredLease lease) {
     return LeaseRecord.decode(lease) instanceof LeaseRecord.GroupHead;

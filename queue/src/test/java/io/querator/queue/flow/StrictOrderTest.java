@@ -8,12 +8,14 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.querator.queue.ControlCommand;
 import io.querator.queue.FlowHarness;
 import io.querator.queue.InspectCommand;
+import io.querator.queue.JobCommand;
 import io.querator.queue.LeaseCommand;
 import io.querator.queue.LeasedItem;
 import io.querator.queue.LoopHarness;
 import io.querator.queue.PartitionLimits;
 import io.querator.queue.QueueSettings;
 import io.querator.queue.chain.SplitRequest;
+import io.querator.queue.checkpoint.CheckpointRequest;
 import io.querator.queue.flow.dedup.Unique;
 import io.querator.queue.inspect.ItemLocation;
 import io.querator.queue.inspect.Lineup.GroupWait;
@@ -27,6 +29,7 @@ import io.querator.storage.item.ItemHead;
 import io.querator.storage.state.JobFormatMark;
 import io.querator.storage.state.StateEntry;
 import io.querator.storage.state.StateKind;
+import io.querator.storage.state.checkpoint.CheckpointRecord;
 import java.time.Duration;
 import java.util.Comparator;
 import java.util.HashMap;
@@ -301,6 +304,45 @@ final class StrictOrderTest {
     release(9, Duration.ZERO, Duration.ZERO);
 
     assertThat(blockedGroups()).isZero();
+  }
+
+  private void store(LeasedItem job, String name, boolean replace) {
+    var checkpoint = new CheckpointRecord(CheckpointRecord.Kind.STEP, name, "1", 0);
+    queue.ask(
+        new JobCommand.Checkpoints<>(new CheckpointRequest.Write(job.id(), checkpoint, replace)));
+  }
+
+  @Test
+  void countsOnlyTheReleasesSinceTheLastFinishedStep() {
+    queue.produce("/a/1", "/a/2");
+    release(10, Duration.ZERO, Duration.ZERO);
+    assertThat(blockedGroups()).isOne();
+    LeasedItem job = lease();
+
+    store(job, "charge", false);
+
+    assertThat(blockedGroups()).isZero();
+    loop.restart();
+    queue.ask(new LeaseCommand.Release(List.of(job.id()), 0));
+    release(8, Duration.ZERO, Duration.ZERO);
+    assertThat(blockedGroups()).isZero();
+    release(1, Duration.ZERO, Duration.ZERO);
+    assertThat(blockedGroups()).isOne();
+    assertThat(queue.work(1)).containsExactly("/a/1");
+  }
+
+  @ParameterizedTest
+  @CsvSource({"querator:attempts:ship, true", "charge, false"})
+  void aFailedOrRepeatedStepIsNoProgress(String name, boolean replace) {
+    queue.produce("/a/1");
+    LeasedItem job = lease();
+    store(job, "charge", false);
+    queue.ask(new LeaseCommand.Release(List.of(job.id()), 0));
+    release(9, Duration.ZERO, Duration.ZERO);
+
+    store(lease(), name, replace);
+
+    assertThat(blockedGroups()).isOne();
   }
 
   @Test
