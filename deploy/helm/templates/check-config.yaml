@@ -1,8 +1,9 @@
 {{- /* A hook that runs --check-config in a copy of the nodes' pod, so that wrong settings never reach the StatefulSet.
-It also runs before a rollback, because an upgrade that it has refused stays in the release's history. Stopping all nodes needs no check. */}}
-{{- if or .Values.autoscaling.enabled .Values.replicaCount }}
+It must not hold up a rollback or a stop of all nodes. Argo CD would run it before the first sync, when a Secret may not exist yet,
+so it is rendered only for an upgrade by Helm. */}}
+{{- if and .Release.IsUpgrade (or .Values.autoscaling.enabled .Values.replicaCount) }}
 {{- $name := print (include "querator.fullname" .) "-check" }}
-{{- $hook := dict "helm.sh/hook" "pre-upgrade,pre-rollback" "helm.sh/hook-delete-policy" "before-hook-creation,hook-succeeded" }}
+{{- $hook := dict "helm.sh/hook" "pre-upgrade" "helm.sh/hook-delete-policy" "before-hook-creation,hook-succeeded" }}
 {{- $objects := include "querator.extraObjects" . | fromYamlArray }}
 {{- $pod := include "querator.podTemplate" . | fromYaml }}
 
@@ -53,6 +54,7 @@ and gets copies of the ConfigMaps and Secrets that it uses from extraObjects. */
 {{- $sources = append $sources (dict "secret" .) }}
 {{- end }}
 {{- $fields := dict "ConfigMap" (list "configMap" "configMapKeyRef") "Secret" (list "secret" "secretKeyRef") }}
+{{- $copyHook := merge (dict "helm.sh/hook-weight" "-1" "helm.sh/hook-delete-policy" "before-hook-creation,hook-succeeded,hook-failed") $hook }}
 {{- range $object := $objects }}
 {{- if and (hasKey $fields (toString .kind)) (eq (.metadata.namespace | default $.Release.Namespace) $.Release.Namespace) }}
 {{- $copy := printf "%s-%s" $name .metadata.name }}
@@ -71,7 +73,7 @@ and gets copies of the ConfigMaps and Secrets that it uses from extraObjects. */
 {{- if $isUsed }}
 ---
 {{ omit $object "metadata" | toYaml }}
-{{ include "querator.metadata" (dict "root" $ "name" $copy "annotations" (merge (dict "helm.sh/hook-weight" "-1") $hook (.metadata.annotations | default dict))) }}
+{{ include "querator.metadata" (dict "root" $ "name" $copy "annotations" $copyHook) }}
 {{- end }}
 {{- end }}
 {{- end }}

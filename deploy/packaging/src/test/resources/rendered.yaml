@@ -305,7 +305,7 @@ metadata:
     sidecar.istio.io/inject: "false"
   annotations:
     cluster-autoscaler.kubernetes.io/safe-to-evict-local-volumes: tmp,data
-    helm.sh/hook: pre-upgrade,pre-rollback
+    helm.sh/hook: pre-upgrade
     helm.sh/hook-delete-policy: before-hook-creation,hook-succeeded
     helm.sh/hook-output-log-policy: hook-failed
     linkerd.io/inject: disabled

@@ -41,7 +41,7 @@ final class ApiServerIT {
     shell.repeat("api /openapi/v2 >openapi.json");
     shell.run("sh \"$ROOT/deploy/packaging/src/test/resources/schemas.sh\" <openapi.json");
 
-    assertThat(shell.run(Release.TEMPLATE + Release.EVERYTHING + check))
+    assertThat(shell.run(Release.UPGRADE_TEMPLATE + Release.EVERYTHING + check))
         .containsPattern("Valid: [1-9]\\d+, Invalid: 0, Errors: 0, Skipped: 0");
     assertThat(
             shell.refused(
@@ -62,7 +62,7 @@ final class ApiServerIT {
     shell.run("kubectl -n strict create serviceaccount default");
     for (String hook : List.of("tests/round-trip", "check-config")) {
       shell.run(
-          Release.TEMPLATE
+          Release.UPGRADE_TEMPLATE
               + "-n strict -s templates/%s.yaml | api /api/v1/namespaces/strict/pods --data-binary @-"
                   .formatted(hook));
     }

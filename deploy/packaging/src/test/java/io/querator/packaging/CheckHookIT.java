@@ -41,7 +41,7 @@ final class CheckHookIT {
 
   @Test
   void getsWhatTheNodesGetExceptForTheirVolumeAndProbes() {
-    Release release = Release.render(shell, Release.EVERYTHING);
+    Release release = upgrade(Release.EVERYTHING);
     JsonNode hook = release.manifests().named(HOOK);
     JsonNode container = hook.at("/spec/containers/0");
     JsonNode nodes = release.manifests().kind("StatefulSet").at("/spec/template/spec");
@@ -96,7 +96,7 @@ final class CheckHookIT {
               - {name: b, secret: {secretName: own}}
               - {name: c, projected: {sources: [{configMap: {name: queues}}, {secret: {name: queues}}]}}
             extraObjects:
-              - {apiVersion: v1, kind: Secret, metadata: {name: own}, stringData: {database-url: new}}
+              - {apiVersion: v1, kind: Secret, metadata: {name: own, annotations: {mirror: all}}, stringData: {database-url: new}}
               - {apiVersion: v1, kind: ConfigMap, metadata: {name: queues}, data: {file: '{{ .Release.Name }}'}}
               - {apiVersion: v1, kind: ConfigMap, metadata: {name: unused}}
             """);
@@ -114,6 +114,8 @@ final class CheckHookIT {
     assertThat(spec.findPath("configMap").path("name").asText()).isEqualTo("own");
     assertThat(secret.at("/stringData/database-url").asText()).isEqualTo("new");
     assertThat(secret.findPath("helm.sh/hook-weight").asText()).isEqualTo("-1");
+    assertThat(secret.findPath("helm.sh/hook-delete-policy").asText()).contains("hook-failed");
+    assertThat(secret.at("/metadata/annotations").has("mirror")).isFalse();
     assertThat(manifests.named(HOOK + "-queues").at("/data/file").asText()).isEqualTo("querator");
     assertThat(manifests.texts("name")).doesNotContain(HOOK + "-unused");
     assertThat(manifests.kind("StatefulSet").toString()).doesNotContain(HOOK);
@@ -121,17 +123,26 @@ final class CheckHookIT {
 
   @Test
   void doesNotStandInTheWayOfStoppingAllNodes() {
-    assertThat(shell.run(Release.TEMPLATE + "--set replicaCount=0")).doesNotContain(HOOK);
+    assertThat(shell.run(Release.UPGRADE_TEMPLATE + "--set replicaCount=0")).doesNotContain(HOOK);
+  }
+
+  @Test
+  void isLeftOutForToolsThatOnlyRenderTheChart() {
+    assertThat(shell.run(Release.TEMPLATE)).doesNotContain(HOOK);
+  }
+
+  private Release upgrade(String flags) {
+    return Release.render(shell, "--is-upgrade " + flags);
   }
 
   private Yaml render(String values) throws IOException {
     Files.writeString(directory.resolve("values.yaml"), values);
-    return Release.render(shell, "-f values.yaml").manifests();
+    return upgrade("-f values.yaml").manifests();
   }
 
   /// The command of the hook's container, with its variables and its file of settings.
   private String command(String flags) throws IOException {
-    JsonNode hook = Release.render(shell, flags).manifests().named(HOOK);
+    JsonNode hook = upgrade(flags).manifests().named(HOOK);
     JsonNode container = hook.at("/spec/containers/0");
     Map<String, String> environment =
         Release.environment(

@@ -14,6 +14,7 @@ record Release(Yaml manifests) {
       " \"$ROOT/deploy/helm\" -f \"$ROOT/deploy/helm/ci/default-values.yaml\" ";
   static final String EVERYTHING = " -f \"$ROOT/deploy/helm/ci/everything-values.yaml\" ";
   static final String TEMPLATE = "helm template querator -n default" + CHART;
+  static final String UPGRADE_TEMPLATE = TEMPLATE + "--is-upgrade ";
 
   /// The commit of 0.7.0, the last version whose pods read their settings from a ConfigMap.
   static final String LAST_WITH_CONFIG_MAP = "26075ad8";

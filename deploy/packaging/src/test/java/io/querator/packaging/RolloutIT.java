@@ -60,26 +60,31 @@ final class RolloutIT {
   }
 
   @Test
-  void aFailedCheckOfTheSettingsStopsNoPod() {
+  void aFailedCheckOfTheSettingsStopsNoPod() throws IOException {
     RunningRelease release = RunningRelease.install(shell, "checked", Release.CHART);
     String upgrade = "upgrade querator \"$ROOT/deploy/helm\" --reuse-values ";
+    Files.writeString(
+        directory.resolve("secret.yaml"),
+        """
+        imagePullSecrets: [{name: own}]
+        extraObjects: [{apiVersion: v1, kind: Secret, metadata: {name: own}}]
+        """);
 
-    assertThat(release.helmWithCheck(upgrade + "--set config.misspelt=1", "Failed"))
+    assertThat(release.helmWithCheck(upgrade + "-f secret.yaml --set config.misspelt=1", "Failed"))
         .contains("pre-upgrade hooks failed")
         .endsWith("exit 1");
-    assertThat(release.helmWithCheck("rollback querator 2", "Failed")).endsWith("exit 1");
+    assertThat(release.kubectl("get secrets -o name")).doesNotContain("querator-check");
     assertThat(release.kubectl("get pod querator-check -o jsonpath={..serviceAccountName}"))
         .endsWith("querator");
     assertThat(release.stopped()).isEmpty();
 
-    // Helm allows no upgrade between a refused rollback and a successful one.
-    assertThat(release.refusedUpgrade("")).contains("another operation");
-    shell.run("kubectl -n checked create serviceaccount default");
-    assertThat(release.helmWithCheck("rollback querator 1", "Succeeded")).endsWith("exit 0");
     assertThat(release.helmWithCheck(upgrade + "--set image.tag=next", "Succeeded"))
         .endsWith("exit 0");
     assertThat(release.stopped()).containsExactly("querator-2");
     assertThat(release.kubectl("get pods -o yaml")).doesNotContain("misspelt", "querator-check");
+
+    // Revision 3 has the hook. No kubelet would run it, so a rollback that did would time out.
+    shell.run("helm -n checked rollback querator 3 --timeout 20s");
   }
 
   @Test
