@@ -1,6 +1,7 @@
 package io.querator.api.route;
 
 import com.google.protobuf.UnknownFieldSet;
+import io.querator.api.Forwarded;
 import io.querator.api.ReplyException;
 import io.querator.api.RequestContext;
 import io.querator.api.field.Timestamps;
@@ -42,8 +43,11 @@ public record ForwardedNext(ForwardedLeases leases, Forwarding forwarding, Insta
 
   private static final int LASTS_FIELD = 10_001;
 
-  /// The owner gets at least this much time, however short the queue's leases are.
+  /// The owner gets at least this much time, so that completions outlast a slow commit.
   private static final Duration TIMEOUT_MIN = Duration.ofSeconds(10);
+
+  /// The time from the call's timeout until its withdrawal has taken effect.
+  private static final Duration WITHDRAWAL = Forwarded.MARGIN.plusSeconds(1);
 
   /// The owner's `lease_left` is corrected if the call has taken longer than this.
   private static final long SLOW_MICROS = 50_000;
@@ -55,11 +59,9 @@ public record ForwardedNext(ForwardedLeases leases, Forwarding forwarding, Insta
   public QueueLeaseResponse send(
       ServedQueue queue, NodeId owner, Forward<QueueLeaseResponse> call) {
     Duration leaseTimeout = queue.settings().leaseTimeout();
-    // A request whose answer is lost silently must be withdrawn before its lease runs out.
-    Duration patience = Collections.max(List.of(TIMEOUT_MIN, leaseTimeout.dividedBy(2)));
-    Duration timeout = Collections.min(List.of(call.timeout(), patience));
+    Duration timeout = timeout(call.timeout(), leaseTimeout);
     long sentAt = now();
-    try (ForwardedLeases.Request request = leases.begin(owner, queue.name(), leaseTimeout)) {
+    try (ForwardedLeases.Request request = leases.begin(owner, leaseTimeout)) {
       QueueLeaseResponse answer =
           forward(owner, call.with(timeout, key(request.ticket())), request);
       if (answer.getItemsCount() == 0) {
@@ -81,6 +83,14 @@ public record ForwardedNext(ForwardedLeases leases, Forwarding forwarding, Insta
       }
       return delivered.build();
     }
+  }
+
+  /// Shortens the timeout if that lets a request whose answer is lost silently be withdrawn before
+  /// its lease runs out.
+  private static Duration timeout(Duration usual, Duration leaseTimeout) {
+    Duration shorter = Collections.max(List.of(TIMEOUT_MIN, leaseTimeout.dividedBy(2)));
+    boolean helps = shorter.plus(WITHDRAWAL).compareTo(leaseTimeout) < 0;
+    return helps && shorter.compareTo(usual) < 0 ? shorter : usual;
   }
 
   private QueueLeaseResponse forward(

@@ -197,7 +197,7 @@ final class QueueCodec {
         lease.items().forEach(item -> leased.addItems(message(item)));
         yield message.setLeased(leased).build();
       }
-      case LeaseAnswer.RanOut() -> message.setEnded(Wire.Reason.TIMEOUT).build();
+      case LeaseAnswer.RanOut() -> message.setEnded(Wire.Reason.TIMEOUT).setRanOut(true).build();
       case LeaseAnswer.Ended(var reason) -> message.setEndedValue(REASONS.of(reason)).build();
       case LeaseAnswer.Unknown() -> message.setEnded(Wire.Reason.NOT_KNOWN).build();
     };
@@ -205,6 +205,9 @@ final class QueueCodec {
 
   /// @param endsAt see [ForwardedLeases.Request#endsAt]
   static LeaseAnswer lease(Wire.LeaseAnswer message, LongUnaryOperator endsAt) {
+    if (message.getRanOut()) {
+      return new LeaseAnswer.RanOut();
+    }
     return switch (message.getAnswerCase()) {
       case LEASED ->
           new LeaseAnswer.Leased(

@@ -239,7 +239,10 @@ public final class QueuePeers implements Peers, AutoCloseable {
       link.ask(node, QueueSubject.WITHDRAW, message, WITHDRAW_TIMEOUT);
       return true;
     } catch (PeerException e) {
-      log.atDebug().addKeyValue("node", node).setCause(e).log("failed to withdraw a lease request");
+      log.atDebug()
+          .addKeyValue("node", node)
+          .addKeyValue("error", e.getMessage())
+          .log("failed to withdraw a lease request");
       return e.kind() == PeerException.Kind.NOT_UNDERSTOOD;
     }
   }

@@ -158,6 +158,14 @@ class QueueCodecTest {
         .isEqualTo(answer);
   }
 
+  @Test
+  void reportsALeaseThatRanOutAsATimeoutToThePreviousRelease() {
+    Wire.LeaseAnswer message = QueueCodec.message(new LeaseAnswer.RanOut(), 0);
+
+    assertThat(QueueCodec.lease(message, lasts -> lasts)).isEqualTo(new LeaseAnswer.RanOut());
+    assertThat(message.getEnded()).isEqualTo(Wire.Reason.TIMEOUT);
+  }
+
   static Stream<LeaseAnswer> answersWithoutItems() {
     return Stream.concat(
         Stream.of(new LeaseAnswer.Unknown()),

@@ -73,7 +73,7 @@ final class TwoNodes implements AutoCloseable {
 
   /// Leases as the asking node does, which withdraws its request if the outcome is unknown.
   LeaseAnswer lease(Target from, Waiter waiter, long deadline) {
-    try (var request = forwarded.begin(OWNER, from.queue(), queue.settings().leaseTimeout())) {
+    try (var request = forwarded.begin(OWNER, queue.settings().leaseTimeout())) {
       LeaseAnswer answer = peers.lease(from, waiter, deadline, request);
       if (!(answer instanceof LeaseAnswer.Unknown)) {
         request.answered();

@@ -26,7 +26,7 @@ import java.util.concurrent.atomic.AtomicLong;
 /// withdrawal, even if the partition has another owner by then.
 ///
 /// ```java
-/// try (ForwardedLeases.Request request = forwarded.begin(owner, queue, leaseTimeout)) {
+/// try (ForwardedLeases.Request request = forwarded.begin(owner, leaseTimeout)) {
 ///   answer = send(request.ticket());
 ///   request.answered();
 /// }
@@ -62,26 +62,24 @@ public final class ForwardedLeases {
   /// Begins a request to `owner`.
   ///
   /// @param leaseTimeout how long the lease is expected to last
-  public Request begin(NodeId owner, String queue, Duration leaseTimeout) {
+  public Request begin(NodeId owner, Duration leaseTimeout) {
     if (!unreported.containsKey(owner)) {
       unreported.keySet().retainAll(peers.others()); // Forget the nodes that have left.
     }
-    return new Request(owner, queue, leaseTimeout);
+    return new Request(owner, leaseTimeout);
   }
 
   /// A request that this node sends. Owned by the sending thread.
   public final class Request implements AutoCloseable {
     private final NodeId owner;
-    private final String queue;
     private final Duration leaseTimeout;
     private final long sentAt = Micros.of(clock.instant());
     private final Queue<Long> toReport;
     private final LeaseTicket ticket;
     private boolean answered;
 
-    private Request(NodeId owner, String queue, Duration leaseTimeout) {
+    private Request(NodeId owner, Duration leaseTimeout) {
       this.owner = owner;
-      this.queue = queue;
       this.leaseTimeout = leaseTimeout;
       toReport = unreported.computeIfAbsent(owner, _ -> new ConcurrentLinkedQueue<>());
       ticket = new LeaseTicket(numbers.incrementAndGet(), takeSome(toReport));
@@ -123,7 +121,7 @@ public final class ForwardedLeases {
       if (answered) {
         toReport.add(ticket.number());
       } else {
-        giveBacks.withdraw(owner, ticket.number(), queue, leaseTimeout);
+        giveBacks.withdraw(owner, ticket.number(), leaseTimeout);
       }
     }
   }

@@ -60,12 +60,16 @@ public final class GiveBacks implements AutoCloseable {
   private final Map<Object, Queue<Task>> lanes = new HashMap<>();
 
   private int items;
+
+  /// Whether a task has been refused since the lanes were last empty.
+  private boolean overflowed;
+
   private CompletableFuture<Boolean> idle = CompletableFuture.completedFuture(true);
   private volatile boolean closed;
 
   /// @param deadline when the lease runs out, in microseconds of calendar time
   /// @param attempt returns whether nothing is left to do
-  private record Task(String queue, int items, long deadline, BooleanSupplier attempt) {}
+  private record Task(int items, long deadline, BooleanSupplier attempt) {}
 
   public GiveBacks(Peers peers, NodeClock clock) {
     this.peers = peers;
@@ -75,7 +79,7 @@ public final class GiveBacks implements AutoCloseable {
 
   /// Cancels a lease of `slot`. The caller must be certain that no worker has received it.
   void giveBack(PartitionSlot slot, GiveBack lease) {
-    add(slot, new Task(slot.queue(), lease.items(), lease.deadline(), () -> cancel(slot, lease)));
+    add(slot, new Task(lease.items(), lease.deadline(), () -> cancel(slot, lease)));
   }
 
   private boolean cancel(PartitionSlot slot, GiveBack lease) {
@@ -91,27 +95,24 @@ public final class GiveBacks implements AutoCloseable {
 
   /// Tells `node` that no worker receives what it leases for the request with this number. The
   /// attempts continue if the node leaves the cluster, because a node that was frozen comes back.
-  void withdraw(NodeId node, long number, String queue, Duration leaseTimeout) {
+  void withdraw(NodeId node, long number, Duration leaseTimeout) {
     long deadline = Micros.of(clock.calendar().instant().plus(leaseTimeout));
-    add(node, new Task(queue, 1, deadline, () -> peers.withdraw(node, number)));
+    add(node, new Task(1, deadline, () -> peers.withdraw(node, number)));
   }
 
-  private void add(Object destination, Task task) {
-    if (!offer(destination, task)) {
-      leaveToExpire(task, "too many leases wait to be given back");
-    }
-  }
-
-  private synchronized boolean offer(Object destination, Task task) {
-    if (items + task.items() > ITEMS_MAX) {
-      return false;
-    }
+  private synchronized void add(Object destination, Task task) {
     if (items == 0) {
       idle = new CompletableFuture<>();
+      overflowed = false;
+    } else if (items + task.items() > ITEMS_MAX) {
+      if (!overflowed) {
+        log.atWarn().log("too many undelivered leases; further ones are left to expire");
+      }
+      overflowed = true;
+      return;
     }
     items += task.items();
     lanes.computeIfAbsent(destination, this::startLane).add(task);
-    return true;
   }
 
   private Queue<Task> startLane(Object destination) {
@@ -122,17 +123,28 @@ public final class GiveBacks implements AutoCloseable {
 
   private void run(Object destination, Queue<Task> lane) {
     int failures = 0;
+    int expired = 0;
     List<Task> round = take(destination, lane);
     while (!round.isEmpty()) {
-      List<Boolean> over = Parallel.map(round, this::isOver);
+      List<Boolean> done = Parallel.map(round, this::attempt);
+      long longAgo = Micros.of(clock.calendar().instant().minus(MARGIN));
       for (int i = 0; i < round.size(); i++) {
-        settle(lane, round.get(i), over.get(i));
+        boolean givesUp = !done.get(i) && round.get(i).deadline() < longAgo;
+        expired += givesUp ? 1 : 0;
+        settle(lane, round.get(i), done.get(i) || givesUp);
       }
-      failures = over.contains(true) ? 0 : failures + 1;
+      failures = done.contains(true) ? 0 : failures + 1;
       if (failures > 0) {
         Sleep.forDuration(BACKOFF.after(failures));
       }
       round = take(destination, lane);
+    }
+    if (expired > 0) {
+      log.atWarn()
+          .addKeyValue(
+              "destination", destination instanceof PartitionSlot slot ? slot.key() : destination)
+          .addKeyValue("requests", expired)
+          .log("undelivered leases could not be given back; their items may have lost an attempt");
     }
   }
 
@@ -148,19 +160,13 @@ public final class GiveBacks implements AutoCloseable {
     return round;
   }
 
-  private boolean isOver(Task task) {
+  private boolean attempt(Task task) {
     try {
-      if (closed || task.attempt().getAsBoolean()) {
-        return true;
-      }
+      return closed || task.attempt().getAsBoolean();
     } catch (RuntimeException e) {
-      log.atError().addKeyValue("queue", task.queue()).setCause(e).log("a give-back failed");
+      log.atError().setCause(e).log("failed to give a lease back");
+      return false;
     }
-    boolean late = Micros.of(clock.calendar().instant().minus(MARGIN)) > task.deadline();
-    if (late) {
-      leaveToExpire(task, "no node confirmed the give-back before the lease ran out");
-    }
-    return late;
   }
 
   private synchronized void settle(Queue<Task> lane, Task task, boolean over) {
@@ -172,13 +178,6 @@ public final class GiveBacks implements AutoCloseable {
     if (items == 0) {
       idle.complete(true);
     }
-  }
-
-  private static void leaveToExpire(Task task, String reason) {
-    log.atWarn()
-        .addKeyValue("queue", task.queue())
-        .addKeyValue("reason", reason)
-        .log("items that no worker received may lose an attempt");
   }
 
   /// Completes when nothing is left to give back or withdraw.

@@ -378,6 +378,10 @@ public final class LeaseCalls {
     }
     Target target = new Target(owner, otherNodes.queue(), slot.key());
     LeaseAnswer got = ask(target, waiter, deadline);
+    if (got instanceof LeaseAnswer.RanOut) {
+      room.answer(waiter, got); // Another lease would probably run out too.
+      return true;
+    }
     if (!(got instanceof LeaseAnswer.Leased leased)) {
       if (got instanceof LeaseAnswer.Unknown) {
         room.unknown(waiter);
@@ -394,7 +398,7 @@ public final class LeaseCalls {
 
   private LeaseAnswer ask(Target target, Waiter waiter, long deadline) {
     Duration timeout = Objects.requireNonNullElseGet(waiter.leaseTimeout(), leaseTimeout);
-    try (var request = otherNodes.forwarded().begin(target.owner(), target.queue(), timeout)) {
+    try (var request = otherNodes.forwarded().begin(target.owner(), timeout)) {
       LeaseAnswer got = otherNodes.peers().lease(target, waiter, deadline, request);
       if (!(got instanceof LeaseAnswer.Unknown)) {
         request.answered();

@@ -138,8 +138,8 @@ class GiveBacksTest {
                 : otherWithdrawn.join() && attempts.incrementAndGet() == 3;
     GiveBacks giveBacks = new GiveBacks(ScriptedPeers.of(Map.of("withdraw", withdraw)), clock);
 
-    giveBacks.withdraw(OLD, 1, "queue", LEASE);
-    giveBacks.withdraw(NEW, 2, "queue", LEASE);
+    giveBacks.withdraw(OLD, 1, LEASE);
+    giveBacks.withdraw(NEW, 2, LEASE);
     giveBacks.whenIdle().join();
 
     assertThat(attempts).hasValue(3);

@@ -155,6 +155,18 @@ class LeaseCallsTest {
   }
 
   @Test
+  @Timeout(60)
+  void stopsWaitingIfALeaseRunsOutOnAnotherNode() {
+    LeaseCalls calls =
+        waitingElsewhere(ScriptedPeers.of(Map.of("lease", _ -> new LeaseAnswer.RanOut())));
+    slot.load().remoteReady(new PartitionLoad.Ready(1, 0, Subqueue.PRIORITY_NORMAL));
+
+    LeaseResult result = calls.lease(new Waiter("client", 1), in(Duration.ofMinutes(5)), _ -> {});
+
+    assertThat(result).isEqualTo(new LeaseResult.Answered(new LeaseAnswer.RanOut()));
+  }
+
+  @Test
   void givesBackALeaseOfAnotherNodeThatHasRunOutOnItsWay() {
     LeasedItem item = new LeasedItem(new ItemId(1, KEY, 2), 1, 0, 0, TestService.content("a"));
     LeaseAnswer.Leased leased = new LeaseAnswer.Leased(0, List.of(item), 7, in(Duration.ZERO));

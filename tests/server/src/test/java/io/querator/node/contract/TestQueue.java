@@ -41,6 +41,8 @@ import java.util.function.UnaryOperator;
 public final class TestQueue {
   private static final Duration COUNTING = Duration.ofSeconds(10);
 
+  private static final int RAN_OUT_MAX = 20;
+
   private final ApiClient api;
   private final String name;
 
@@ -166,9 +168,19 @@ public final class TestQueue {
         .setRequestTimeout(timeout);
   }
 
-  /// Leases what is there, or comes within a minute.
+  /// Leases what is there, or comes within a minute. It asks again if a short lease runs out during
+  /// a slow commit, as a worker would.
   public QueueLeaseResponse lease(int batchSize) {
-    return api.ok(Call.QUEUE_LEASE, leaseRequest(batchSize, "1m"));
+    Answer answer = api.send(Call.QUEUE_LEASE, leaseRequest(batchSize, "1m"));
+    for (int i = 0; i < RAN_OUT_MAX && hasRunOut(answer); i++) {
+      answer = api.send(Call.QUEUE_LEASE, leaseRequest(batchSize, "1m"));
+    }
+    assertThat(answer.status()).as(answer.toString()).isEqualTo(200);
+    return answer.as(QueueLeaseResponse.getDefaultInstance());
+  }
+
+  private static boolean hasRunOut(Answer answer) {
+    return answer.status() == 454 && answer.reply().getMessage().startsWith("the lease ran out");
   }
 
   /// Leases one item.

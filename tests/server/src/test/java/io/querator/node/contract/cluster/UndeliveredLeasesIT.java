@@ -8,6 +8,7 @@ import io.querator.client.Call;
 import io.querator.client.message.QueueLeaseItem;
 import io.querator.client.message.QueueLeaseResponse;
 import io.querator.client.message.QueueNextRequest;
+import io.querator.fault.Condition;
 import io.querator.fault.Link;
 import io.querator.node.contract.Answer;
 import io.querator.node.contract.ApiClient;
@@ -127,10 +128,14 @@ class UndeliveredLeasesIT {
     CompletableFuture<Answer> answer = forward("next");
     awaitHeldCommit();
 
-    link(forwarder, owner).reset();
-    assertThat(answer.join().status()).isEqualTo(454);
+    link(forwarder, owner).set(Condition.OPEN, Condition.CUT);
     database.commit();
+    TestQueue onOwner = new TestQueue(cluster.api(owner), name);
+    soon().until(() -> onOwner.stats().getInFlight() == 0);
+    link(forwarder, owner).reset();
+    link(forwarder, owner).heal();
 
+    assertThat(answer.join().status()).isEqualTo(454);
     assertGivenBack();
   }
 
@@ -167,7 +172,7 @@ class UndeliveredLeasesIT {
 
   @Test
   void deliversNoLeaseThatRanOutWhileTheForwardingNodeWasFrozen() throws Exception {
-    queue.update(info -> info.setLeaseTimeout("2s"));
+    queue.update(info -> info.setLeaseTimeout("8s"));
     holdCommits();
     CompletableFuture<Answer> answer = forward("next");
     awaitHeldCommit();
