@@ -14,7 +14,6 @@ import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.TreeSet;
 
 /// Answers diagnostic questions, such as where an item is or which clients hold leases. Owned by
 /// the partition loop; lives for one turn, and changes nothing.
@@ -57,19 +56,8 @@ public final class PartitionInspector {
         : Math.min(now, lease.deadline - settings.leaseMicros());
   }
 
-  /// Looks at every leased item, because an index by position would slow down each lease.
   public long[] leased(PositionRange range, int max) {
-    TreeSet<Long> first = new TreeSet<>();
-    memory.leases.forEach(head -> {
-      long position = head.position();
-      if (range.contains(position) && (first.size() < max || position < first.last())) {
-        first.add(position);
-        if (first.size() > max) {
-          first.removeLast();
-        }
-      }
-    });
-    return first.stream().mapToLong(Long::longValue).toArray();
+    return memory.leases.positions(range, max);
   }
 
   public long[] marked(PositionRange range, int max) {

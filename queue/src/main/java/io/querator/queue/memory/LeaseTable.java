@@ -5,8 +5,10 @@ import io.querator.queue.waiting.Consumers;
 import io.querator.storage.StorageException;
 import io.querator.storage.item.ItemHead;
 import io.querator.storage.item.Position;
+import io.querator.storage.item.PositionRange;
 import io.querator.storage.state.SqsNames;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
@@ -163,6 +165,34 @@ public final class LeaseTable {
       }
     }
     return first;
+  }
+
+  /// Returns the first `max` leased positions in `range`, in ascending order.
+  ///
+  /// It looks at each lease, because an index by position would slow down leasing and completing.
+  /// Within a lease, it skips the positions before the range and those after the best `max` so far.
+  public long[] positions(PositionRange range, int max) {
+    long[] found = new long[2 * Math.min(max, items())];
+    int count = 0;
+    long last = range.to();
+    for (Lease lease : byDeadline) {
+      long[] positions = lease.positions();
+      int start = Arrays.binarySearch(positions, range.from());
+      for (int i = start < 0 ? -start - 1 : start;
+          i < positions.length && positions[i] <= last;
+          i++) {
+        if (byPosition.get(positions[i]) == lease) {
+          found[count++] = positions[i];
+          if (count == found.length) {
+            Arrays.sort(found);
+            count = max;
+            last = found[max - 1];
+          }
+        }
+      }
+    }
+    Arrays.sort(found, 0, count);
+    return Arrays.copyOf(found, Math.min(count, max));
   }
 
   /// Returns when the next lease expires, or [Long#MAX_VALUE].

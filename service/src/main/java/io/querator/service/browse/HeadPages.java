@@ -101,13 +101,18 @@ public record HeadPages(PartitionStore store, Opened opened) {
 
   /// Returns the rows at `positions`, which must be in ascending order.
   Source at(long[] positions) {
+    return at(positions, ROWS);
+  }
+
+  /// Returns the same rows as the method above, in pages of at most `pageRows`.
+  Source at(long[] positions, int pageRows) {
     return new Source() {
       private int next;
 
       @Override
       public List<ItemHead> next() {
         while (next < positions.length) {
-          int to = Math.min(positions.length, next + ROWS);
+          int to = Math.min(positions.length, next + pageRows);
           List<ItemHead> rows = store.heads(opened, Arrays.copyOfRange(positions, next, to));
           next = to;
           if (!rows.isEmpty()) {

@@ -20,8 +20,12 @@ record HeldPages(HeadPages heads, Function<InspectCommand<long[]>, long[]> loop)
   /// Enough for a listing with the default limit.
   private static final int ROWS = 200;
 
+  /// The loop looks at each of its leases to answer a [LeasedRows], so one answer covers many
+  /// pages.
+  private static final int LEASED_POSITIONS = 10_000;
+
   Source leased(PositionRange range) {
-    return windows(range, LeasedRows::new, _ -> List.of());
+    return windows(range, LEASED_POSITIONS, LeasedRows::new, _ -> List.of());
   }
 
   /// Returns the rows with markers, merged with other rows.
@@ -29,11 +33,13 @@ record HeldPages(HeadPages heads, Function<InspectCommand<long[]>, long[]> loop)
   /// @param others returns the other rows in a part of `range`. A part ends with the last row of a
   ///   page of markers, so that a listing does not search far beyond the rows that it returns
   Source marked(PositionRange range, Function<PositionRange, List<Source>> others) {
-    return windows(range, MarkedRows::new, others);
+    return windows(range, ROWS, MarkedRows::new, others);
   }
 
+  /// @param max how many positions each command asks for
   private Source windows(
       PositionRange range,
+      int max,
       BiFunction<PositionRange, Integer, InspectCommand<long[]>> command,
       Function<PositionRange, List<Source>> others) {
     return new Source() {
@@ -52,11 +58,11 @@ record HeldPages(HeadPages heads, Function<InspectCommand<long[]>, long[]> loop)
       }
 
       private Source nextWindow() {
-        long[] positions = loop.apply(command.apply(rest, ROWS));
-        isLastWindow = positions.length < ROWS;
-        long to = isLastWindow ? rest.to() : positions[ROWS - 1];
+        long[] positions = loop.apply(command.apply(rest, max));
+        isLastWindow = positions.length < max;
+        long to = isLastWindow ? rest.to() : positions[max - 1];
         List<Source> sources = new ArrayList<>(others.apply(new PositionRange(rest.from(), to)));
-        sources.add(heads.at(positions));
+        sources.add(heads.at(positions, ROWS));
         rest = new PositionRange(to + 1, rest.to());
         return new MergedPages(heads.opened().key(), sources);
       }
