@@ -21,6 +21,7 @@ final class PostgresErrors implements SqlErrors {
   private static final String DUPLICATE_PREPARED_STATEMENT = "42P05";
   static final String UNDEFINED_TABLE = "42P01";
   private static final String UNIQUE_VIOLATION = "23505";
+  private static final String INVALID_PASSWORD = "28P01";
   private static final String TOO_MANY_CONNECTIONS = "53300";
   static final String READ_ONLY = "25006";
   static final String COMPLETION_UNKNOWN = "40003";
@@ -135,10 +136,12 @@ final class PostgresErrors implements SqlErrors {
         && routine(error).equals("InitializeSessionUserId");
   }
 
-  /// Logins by PAM, LDAP or a token have another code of the same class, and poolers have their
-  /// own.
+  /// Logins by PAM, LDAP or a token fail with the same SQLSTATE as a missing entry in
+  /// `pg_hba.conf`, but in another function. Poolers have their own codes.
   boolean isWrongPassword(SQLException error) {
-    return state(error).startsWith("28") || text(error).contains("authentication failed");
+    return state(error).equals(INVALID_PASSWORD)
+        || routine(error).equals("auth_failed")
+        || text(error).contains("authentication failed");
   }
 
   /// Whether a login failure looks like a pooler's rejection of the startup options.

@@ -12,6 +12,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.querator.storage.StorageException;
 import io.querator.storage.sql.SqlErrors;
 import java.sql.SQLException;
+import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.postgresql.util.PSQLException;
 import org.postgresql.util.ServerErrorMessage;
@@ -71,13 +72,31 @@ final class PostgresErrorsTest {
   @Test
   void readsNoTranslatedText() {
     SQLException denied = new PSQLException(new ServerErrorMessage("SFEHLER\0C42501\0Mnein\0"));
-    SQLException login =
-        new PSQLException(
-            new ServerErrorMessage("SFATAL\0C28000\0MPAM-Authentifizierung fehlgeschlagen\0"));
+    SQLException login = refusal("28000", "PAM-Authentifizierung fehlgeschlagen", "auth_failed");
 
     assertThat(PostgresDialect.ERRORS.meaning(denied)).isEqualTo(SETUP);
     assertThat(PostgresDialect.ERRORS.meaning(login)).isEqualTo(UNKNOWN);
     assertThat(PostgresDialect.ERRORS.isWrongPassword(login)).isTrue();
+  }
+
+  @Test
+  void distinguishesAWrongPasswordFromOtherRefusedLogins() {
+    assertThat(
+            List.of(
+                refusal("28P01", "falsches Passwort", ""),
+                refusal("08P01", "SASL authentication failed", "")))
+        .allMatch(PostgresDialect.ERRORS::isWrongPassword);
+    assertThat(
+            List.of(
+                refusal("28000", "no pg_hba.conf entry for host", "ClientAuthentication"),
+                refusal("28000", "role is not permitted to log in", "InitializeSessionUserId")))
+        .allMatch(PostgresDialect.ERRORS::isRefusedLogin)
+        .noneMatch(PostgresDialect.ERRORS::isWrongPassword);
+  }
+
+  private static SQLException refusal(String state, String message, String routine) {
+    return new PSQLException(
+        new ServerErrorMessage("SFATAL\0C" + state + "\0M" + message + "\0R" + routine + "\0"));
   }
 
   @Test
