@@ -23,7 +23,8 @@ public enum ServerSetting {
   TABLE_ENGINE(
       "the engine of the table %s is not InnoDB",
       "a crash or a failed write can lose acknowledged items",
-      "run `ALTER TABLE %s ENGINE = InnoDB`");
+      // The table's name contains backticks, so they cannot enclose the statement.
+      "run \"ALTER TABLE %s ENGINE = InnoDB\"");
 
   private final String state;
   private final String harm;

@@ -54,7 +54,7 @@ public final class MysqlPartitionStore extends SqlPartitionStore {
         RiskWatch.start(
             settings.name(),
             connections.control(),
-            tables.inOtherEngines().addedTo(new MysqlProbe(variables.keySet())));
+            tables.inOtherEngines().addedTo(new MysqlProbe(variables.keySet()), settings.name()));
   }
 
   /// Connects, checks the server, and migrates the schema.

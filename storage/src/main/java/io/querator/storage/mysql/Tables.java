@@ -56,7 +56,7 @@ record Tables(String database) {
   UnsafeTables inOtherEngines() {
     String sql =
         """
-        SELECT CONCAT(table_schema, '.', table_name) FROM information_schema.tables
+        SELECT CONCAT('`', table_schema, '`.`', table_name, '`') FROM information_schema.tables
         WHERE table_schema = ? AND engine <> 'InnoDB' AND table_name REGEXP
           '^(q_[a-z2-7]{13}|fence|lease|key|due|low_water|state|queue|access|access_use|schema_version)$'
         ORDER BY 1 LIMIT 1

@@ -59,7 +59,7 @@ public final class PostgresPartitionStore extends SqlPartitionStore {
         RiskWatch.start(
             settings.name(),
             control,
-            tables.unlogged().addedTo(new PostgresProbe(tables.schema())));
+            tables.unlogged().addedTo(new PostgresProbe(tables.schema()), settings.name()));
   }
 
   /// Connects, checks the server, and migrates the schema.

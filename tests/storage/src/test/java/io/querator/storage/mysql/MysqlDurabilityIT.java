@@ -52,7 +52,7 @@ final class MysqlDurabilityIT {
   @ParameterizedTest
   @EnumSource
   void reportsAndRefusesItsOwnTablesInAnotherEngine(Kind kind) throws SQLException {
-    Database database = TestMysql.changeableDatabase(kind);
+    Database database = withHyphen(TestMysql.changeableDatabase(kind));
     Database login = plainUser(database);
     PartitionKey key = new PartitionKey(1);
     try (Connection admin = database.connect();
@@ -64,8 +64,8 @@ final class MysqlDurabilityIT {
       ServerProbe probe =
           new Tables(database.name())
               .inOtherEngines()
-              .addedTo(new MysqlProbe(ServerCheck.variables(admin, "GLOBAL").keySet()));
-      String table = database.name() + ".q_" + key;
+              .addedTo(new MysqlProbe(ServerCheck.variables(admin, "GLOBAL").keySet()), "default");
+      String table = new Tables(database.name()).items(key);
 
       execute(admin, "ALTER TABLE " + table + " ENGINE = MyISAM");
 
@@ -78,7 +78,7 @@ final class MysqlDurabilityIT {
           .isInstanceOf(StorageException.Corrupt.class)
           .hasMessageContaining(table + " is not InnoDB");
 
-      execute(admin, ServerSetting.TABLE_ENGINE.risk(table).remedy().split("`", -1)[1]);
+      execute(admin, ServerSetting.TABLE_ENGINE.risk(table).remedy().split("\"", -1)[1]);
 
       assertThat(probe.read(node, false).unsafe()).isEmpty();
     }
@@ -106,13 +106,22 @@ final class MysqlDurabilityIT {
     return store.setupRisks();
   }
 
+  /// Creates another database, whose name must be quoted in statements.
+  private static Database withHyphen(Database database) throws SQLException {
+    try (Connection admin = database.connect()) {
+      execute(admin, "CREATE DATABASE `" + database.name() + "-a`");
+    }
+    return new Database(
+        database.kind(), database.place() + "-a", database.user(), database.password());
+  }
+
   private static Database plainUser(Database database) throws SQLException {
     String user = "plain_" + database.name().substring(5, 20);
     try (Connection admin = database.connect()) {
       execute(admin, "CREATE USER " + user + " IDENTIFIED BY 'secret'");
       execute(
           admin,
-          "GRANT SELECT, INSERT, UPDATE, DELETE, CREATE, DROP, ALTER ON %s.* TO %s"
+          "GRANT SELECT, INSERT, UPDATE, DELETE, CREATE, DROP, ALTER ON `%s`.* TO %s"
               .formatted(database.name(), user));
     }
     return new Database(database.kind(), database.place(), user, "secret");

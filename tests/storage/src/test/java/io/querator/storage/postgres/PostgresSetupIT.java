@@ -132,7 +132,8 @@ final class PostgresSetupIT {
     try (PostgresPartitionStore store = open(settings);
         Connection node = new PostgresConnector(settings, 60).connect()) {
       String table = new Tables("querator").items(partition(store, 1).key());
-      ServerProbe probe = new Tables("querator").unlogged().addedTo(new PostgresProbe("querator"));
+      ServerProbe probe =
+          new Tables("querator").unlogged().addedTo(new PostgresProbe("querator"), "default");
 
       execute("ALTER TABLE " + table + " SET UNLOGGED");
 
