@@ -9,7 +9,6 @@ import io.querator.client.Limits;
 import io.querator.client.message.QueueLeaseItem;
 import io.querator.client.message.QueueLeaseResponse;
 import java.time.Duration;
-import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -108,6 +107,7 @@ final class Held {
     Runnable wakeLoop = () -> mailbox.post(() -> {});
     long checkAt = answer.getCancellable() ? CancelChecks.firstAt(mailbox.now()) : Mailbox.NEVER;
     List<Held> all = new ArrayList<>(answer.getItemsCount());
+    long unreadNanos = mailbox.unreadNanos(order.begunAt());
     String leaseLeft = "";
     long leftNanos = 0;
     for (QueueLeaseItem leased : answer.getItemsList()) {
@@ -126,22 +126,11 @@ final class Held {
         leftNanos = nanos(leaseLeft);
       }
       held.askedAt = order.begunAt();
-      held.leased(
-          mailbox.now(),
-          mayBeStale(leased, leftNanos, mailbox.now() - held.askedAt) ? 0 : leftNanos);
+      held.leased(mailbox.now(), Math.max(0, leftNanos - unreadNanos));
       held.checkAt = checkAt;
       all.add(held);
     }
     return all;
-  }
-
-  /// A response may have waited while this process was frozen, which `lease_left` cannot show. The
-  /// clock is asked only after a call that took longer than the lease, so a wrong clock costs one
-  /// release, after which the next call gets the item at once.
-  private static boolean mayBeStale(QueueLeaseItem leased, long leftNanos, long callNanos) {
-    return callNanos >= leftNanos
-        && leased.hasLeaseDeadline()
-        && Timestamps.instant(leased.getLeaseDeadline()).isBefore(Instant.now());
   }
 
   /// @param leaseLeft the remaining lease time from the response that has just arrived

@@ -30,6 +30,7 @@ final class Mailbox implements AutoCloseable {
   private final ExecutorService threads;
   private final OnDemandExecutor onDemand = new OnDemandExecutor(this::onThread);
   private final long originNanos = System.nanoTime();
+  private final Pauses pauses = new Pauses();
   private long nowNanos;
   private long wakeAtNanos = NEVER;
 
@@ -49,6 +50,11 @@ final class Mailbox implements AutoCloseable {
   /// The monotonic time of the current loop iteration, in nanoseconds since this object's creation.
   long now() {
     return nowNanos;
+  }
+
+  /// How long the response to a call may have waited for this loop, because the process was frozen.
+  long unreadNanos(long callBegunAt) {
+    return Math.min(pauses.unreadNanos(), nowNanos - callBegunAt);
   }
 
   long after(Duration time) {
@@ -76,9 +82,14 @@ final class Mailbox implements AutoCloseable {
 
   /// Waits for a message or the earliest time to wake up, then runs all pending messages.
   void receive() throws InterruptedException {
-    Runnable message = messages.poll(wakeAtNanos - elapsedNanos(), TimeUnit.NANOSECONDS);
+    Runnable message;
+    do {
+      long waitNanos = Math.min(wakeAtNanos - elapsedNanos(), Pauses.TICK_NANOS);
+      message = messages.poll(waitNanos, TimeUnit.NANOSECONDS);
+      nowNanos = elapsedNanos();
+      pauses.awake(nowNanos);
+    } while (message == null && nowNanos < wakeAtNanos);
     wakeAtNanos = NEVER;
-    nowNanos = elapsedNanos();
     for (; message != null; message = messages.poll()) {
       message.run();
     }

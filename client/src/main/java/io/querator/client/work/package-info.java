@@ -77,7 +77,7 @@
 ///
 /// Leases items, runs their handlers, extends the leases, and reports the outcomes.
 ///
-/// - The worker and its event loop: `Worker`, `WorkerSettings`, `WorkLoop`, `Mailbox`
+/// - The worker and its event loop: `Worker`, `WorkerSettings`, `WorkLoop`, `Mailbox`, `Pauses`
 /// - Leases items: `Polls`, `Source`, `Prefetch`
 /// - Extends leases (heartbeats), and detects lost ones: `Extensions`
 /// - The items that the worker has leased, and their order within a group: `Held`, `Holder`,

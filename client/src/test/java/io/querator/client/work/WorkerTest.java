@@ -30,6 +30,8 @@ import java.util.concurrent.ForkJoinPool;
 import java.util.concurrent.FutureTask;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.Semaphore;
+import java.util.concurrent.ThreadFactory;
+import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -185,15 +187,39 @@ final class WorkerTest {
   }
 
   @Test
-  void trustsItsClockOnlyAfterACallThatTookLongerThanTheLease() throws Exception {
+  void ignoresTheWallClockAfterALongPoll() throws Exception {
     start(worker());
     var poll = node.take(Call.QUEUE_LEASE);
-    QueueLeaseResponse.Builder answer = items("1h", "a", "b").toBuilder();
-    answer.getItemsBuilderList().forEach(item -> item.getLeaseDeadlineBuilder().setSeconds(1));
-    answer.getItemsBuilder(0).setLeaseLeft("100ms");
-    await().during(Duration.ofMillis(150)).until(() -> node.untaken().isEmpty());
+    QueueLeaseResponse.Builder answer = items("1s", "a").toBuilder();
+    answer.getItemsBuilder(0).getLeaseDeadlineBuilder().setSeconds(1);
+    await().during(Duration.ofMillis(1100)).until(() -> node.untaken().isEmpty());
 
     poll.answer(answer.build());
+
+    assertThat(node.take(Call.QUEUE_COMPLETE).succeed().getIdsList()).containsExactly("a");
+  }
+
+  @Test
+  void subtractsAPauseFromTheLeasesOfAResponseThatHasWaited() throws Exception {
+    AtomicInteger threads = new AtomicInteger();
+    // The loop has the first thread, and stands still while it starts the second of its two calls.
+    ThreadFactory freezing =
+        task -> {
+          if (threads.incrementAndGet() == 3) {
+            gate.acquireUninterruptibly();
+          }
+          return Thread.ofPlatform().daemon().unstarted(task);
+        };
+    start(
+        Worker.builder(node.client(), List.of("q", "r"))
+            .handle(Codec.text(), this::handle)
+            .threads(freezing));
+    QueueLeaseResponse.Builder answer = items("1h", "a", "b").toBuilder();
+    answer.getItemsBuilder(0).setLeaseLeft("1s");
+    node.take(Call.QUEUE_LEASE).answer(answer.build());
+    await().during(Duration.ofMillis(1100)).until(() -> node.untaken().isEmpty());
+
+    gate.release();
 
     assertThat(node.take(Call.QUEUE_RELEASE).succeed().getIdsList()).containsExactly("a");
     assertThat(node.take(Call.QUEUE_COMPLETE).succeed().getIdsList()).containsExactly("b");
