@@ -8,7 +8,6 @@ import io.querator.client.work.BatchHandler;
 import io.querator.client.work.Failed;
 import io.querator.client.work.Handler;
 import io.querator.client.work.Item;
-import io.querator.client.work.ReturnedValues;
 import io.querator.client.work.TaskRules;
 import io.querator.client.work.TaskWiring;
 import io.querator.client.work.Worker;
@@ -61,7 +60,6 @@ public final class TaskWorkerBuilder {
         task,
         item -> {
           Object result = handler.handle(item);
-          ReturnedValues.check(result);
           if (result != null) {
             item.setResult(result);
           }

@@ -67,17 +67,25 @@ public interface Handler<T> {
         item.attempt().revealErrors(() -> handler.handle(item));
       } catch (Exception | Error e) {
         Throwable thrown = Throwables.normalize(e);
-        Throwable meant =
-            thrown instanceof ReturnedValues.FailureException ? thrown.getCause() : thrown;
         if (thrown instanceof Verdict
             || thrown instanceof Attempt.Unwind
             || item.attempt().isBroken()
-            || retried.stream().anyMatch(type -> type.isInstance(meant) || type.isInstance(e))) {
+            || isListed(retried, e, thrown)) {
           throw e;
         }
         item.attempt().conclude(e);
         throw Reject.insteadOf(thrown, item.attempt().rules);
       }
     };
+  }
+
+  private static boolean isListed(
+      List<Class<? extends Throwable>> types, Throwable caught, Throwable normalized) {
+    if (normalized instanceof ReturnedValues.FailureException) {
+      // A returned verdict or list of failed items has no error that a type could match.
+      Throwable cause = normalized.getCause();
+      return cause == null || types.stream().anyMatch(type -> type.isInstance(cause));
+    }
+    return types.stream().anyMatch(type -> type.isInstance(normalized) || type.isInstance(caught));
   }
 }

@@ -279,8 +279,13 @@ public final class Item<T> {
   /// A value that cannot be stored is dropped if nobody could read it, because the queue has no
   /// `keep` and the item is not a part. Otherwise it causes an exception, which rejects the item
   /// unless the handler catches it.
+  ///
+  /// @throws IllegalStateException if the value is or contains a failure, such as an exception. Use
+  ///   [#setResultText] for data that only looks like one.
+  /// @throws Reject if it is or contains unfinished work, such as a `Stream` or a running future
   public void setResult(Object value) {
     checkMayHaveOutputs();
+    ReturnedValues.check(value);
     outputs().checkNoSplit();
     try {
       byte[] json = attempt.rules.json().encode(value, attempt.rules.namedZones());

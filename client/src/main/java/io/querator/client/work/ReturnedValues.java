@@ -15,8 +15,8 @@ import java.util.stream.BaseStream;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/// Keeps a job from completing if its handler has returned a failure or unfinished work. Tasks and
-/// the Spring Boot starter use this class, which is not part of the API.
+/// Keeps a job from completing if its handler has returned a failure or unfinished work. The Spring
+/// Boot starter uses this class, which is not part of the API.
 ///
 /// It looks at the value, and one level into records, arrays and the JDK's own containers. Other
 /// collections are left alone, because iterating them may query a database.

@@ -4,12 +4,15 @@ import static java.util.concurrent.CompletableFuture.completedFuture;
 import static java.util.concurrent.CompletableFuture.failedFuture;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.querator.client.work.Codec;
 import io.querator.client.work.Ending;
 import io.querator.client.work.FakeNode;
 import io.querator.client.work.FakeQueue;
 import io.querator.client.work.GiveBack;
 import io.querator.client.work.Reject;
+import io.querator.client.work.RetryLater;
 import io.querator.client.work.Strictness;
+import io.querator.client.work.Worker;
 import java.io.IOException;
 import java.lang.classfile.ClassFile;
 import java.lang.constant.ClassDesc;
@@ -58,6 +61,20 @@ final class ReturnedValuesTest {
     return node.queue("jobs").drain(tasks.worker().handle(task, _ -> value).build()).getFirst();
   }
 
+  private Ending setting(Object value) {
+    tasks.enqueue(TASK, new Input(0));
+    TaskWorkerBuilder worker =
+        tasks
+            .worker()
+            .handle(
+                TASK,
+                item -> {
+                  item.setResult(value);
+                  return null;
+                });
+    return node.queue("jobs").drain(worker.build()).getFirst();
+  }
+
   private static Ending inStep(Object value) {
     return FakeQueue.runItem(item -> item.once("step", () -> value), 1);
   }
@@ -86,7 +103,7 @@ final class ReturnedValuesTest {
   @ParameterizedTest
   @MethodSource("failures")
   void retriesAfterAReturnedFailure(Object value) {
-    assertThat(List.of(returning(TASK, value), inStep(value)))
+    assertThat(List.of(returning(TASK, value), setting(value), inStep(value)))
         .allSatisfy(ending -> {
           assertThat(ending.kind()).isEqualTo(Ending.Kind.RETRIED);
           assertThat(ending.error())
@@ -111,6 +128,39 @@ final class ReturnedValuesTest {
 
     assertThat(returning(task, new IllegalStateException()).kind()).isEqualTo(Ending.Kind.REJECTED);
     assertThat(returning(task, new IOException()).kind()).isEqualTo(Ending.Kind.RETRIED);
+  }
+
+  static Stream<Named<Object>> failuresWithoutAnError() {
+    return named(new BatchResponse(), new RetryLater("busy"), new GiveBack(), new Reject("never"));
+  }
+
+  @ParameterizedTest
+  @MethodSource("failuresWithoutAnError")
+  void appliesRetryOnToNoOtherFailure(Object value) {
+    assertThat(returning(TASK.retryOn(IOException.class), value).kind())
+        .isEqualTo(Ending.Kind.RETRIED);
+  }
+
+  @Test
+  void retriesIfMiddlewareMakesTheErrorItsResult() {
+    tasks.enqueue(TASK, new Input(0));
+    Worker worker =
+        Worker.builder(node.client(), "jobs")
+            .use((item, next) -> {
+              try {
+                next.proceed();
+              } catch (IOException e) {
+                item.setResult(e);
+              }
+            })
+            .handle(
+                Codec.text(),
+                _ -> {
+                  throw new IOException("declined");
+                })
+            .build();
+
+    assertThat(node.queue("jobs").drain(worker).getFirst().kind()).isEqualTo(Ending.Kind.RETRIED);
   }
 
   static Stream<Named<Object>> unfinished() {
@@ -142,7 +192,7 @@ final class ReturnedValuesTest {
   @ParameterizedTest
   @MethodSource("unfinished")
   void rejectsAfterUnfinishedWork(Object value) {
-    assertThat(List.of(returning(TASK, value), inStep(value)))
+    assertThat(List.of(returning(TASK, value), setting(value), inStep(value)))
         .allSatisfy(ending -> {
           assertThat(ending.kind()).isEqualTo(Ending.Kind.REJECTED);
           assertThat(ending.error()).contains("returned unfinished work", "join()");
@@ -180,7 +230,7 @@ final class ReturnedValuesTest {
   @ParameterizedTest
   @MethodSource("harmless")
   void completesAfterOtherValues(Object value) {
-    assertThat(List.of(returning(TASK, value), inStep(value)))
+    assertThat(List.of(returning(TASK, value), setting(value), inStep(value)))
         .map(Ending::kind)
         .containsOnly(Ending.Kind.COMPLETED);
   }
