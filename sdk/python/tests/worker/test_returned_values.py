@@ -4,10 +4,11 @@ import asyncio
 import gc
 import itertools
 from concurrent.futures import Future, wait
+from contextlib import contextmanager, nullcontext
 
 import pytest
 
-from querator import Done, GiveBack, NewItem, Reject, Tasks
+from querator import Done, GiveBack, NewItem, Reject, RetryLater, Tasks
 from querator.testing import Simulation, run_batch, run_item
 
 
@@ -49,7 +50,47 @@ def in_batch(make):
     return run_batch(lambda _: make(), [0])[0]
 
 
-everywhere = pytest.mark.parametrize("run", [in_handler, in_async_handler, in_done, in_task, in_batch])
+def in_middleware(make):
+    @contextmanager
+    def catching(_):
+        try:
+            yield
+        except ZeroDivisionError:
+            return make()
+
+    return run_item(lambda _: 1 / 0, 0, middleware=[catching])
+
+
+def in_exit(make):
+    class Catching(nullcontext):
+        def __exit__(self, *_):
+            return make()
+
+    return run_item(lambda _: 1 / 0, 0, middleware=[Catching])
+
+
+everywhere = pytest.mark.parametrize(
+    "run", [in_handler, in_async_handler, in_done, in_task, in_batch, in_middleware, in_exit]
+)
+LAMBDA_FAILURES = {"batchItemFailures": [{"itemIdentifier": "m-17"}]}
+
+
+@everywhere
+def test_only_done_makes_a_list_of_failed_items_a_result(run):
+    verdict = run(lambda: LAMBDA_FAILURES)
+    assert (verdict.action, "m-17" in verdict.error) == (
+        ("complete", False) if run is in_done else ("retry", True)
+    )
+    assert ("Done(value)" in verdict.error) == (run in (in_handler, in_async_handler, in_task))
+
+
+def test_a_task_can_return_done_with_data_that_looks_like_a_failure():
+    assert in_task(lambda: Done(LAMBDA_FAILURES)).action == "complete"
+
+
+@pytest.mark.parametrize("run", [in_middleware, in_exit])
+def test_middleware_can_suppress_an_error(run):
+    assert run(lambda: True).action == "complete"
 
 
 @everywhere
@@ -64,7 +105,6 @@ everywhere = pytest.mark.parametrize("run", [in_handler, in_async_handler, in_do
         ([future(), future(OSError("disk full"))], "OSError: disk full"),
         (wait([future(OSError("disk full"))]), "OSError: disk full"),
         ([{"status": "rejected", "reason": OSError("disk full")}], "OSError: disk full"),
-        ({"batchItemFailures": [{"itemIdentifier": "m-17"}]}, "m-17"),
         (GiveBack(5), "GiveBack"),
         (GiveBack, "GiveBack"),
         (Reject("no card"), "no card"),
@@ -159,6 +199,13 @@ def test_retry_on_applies_to_the_returned_error(error, action):
     tasks = Tasks("shop")
     job = tasks.task(name="job", retry_on=ConnectionError)(lambda: [error])
     assert run_item(tasks, job.item()).action == action
+
+
+@pytest.mark.parametrize("returned", [LAMBDA_FAILURES, GiveBack(), RetryLater(5), Reject("no card")])
+def test_retry_on_applies_to_no_other_returned_failure(returned):
+    tasks = Tasks("shop")
+    job = tasks.task(name="job", retry_on=ConnectionError)(lambda: returned)
+    assert run_item(tasks, job.item()).action == "retry"
 
 
 def test_a_task_whose_result_nobody_keeps_is_retried_too():

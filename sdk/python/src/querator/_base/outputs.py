@@ -20,6 +20,7 @@ class Done:
     then: Iterable[NewItem] = ()
     """Up to 10,000 items, which are added exactly once if this worker completes the item."""
     _type = cast(object, None)  # The return annotation of a task. Without an annotation, this is not a field.
+    _is_implied = False  # A task has returned only the result.
 
     def __post_init__(self) -> None:
         self.then = list(self.then)

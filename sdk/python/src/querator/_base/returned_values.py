@@ -20,14 +20,16 @@ _FAILURES_KEY = "batchItemFailures"
 _FAILURE_CHARACTERS_MAX = 200
 
 
-def error_in(returned: object, is_batch: bool = False) -> Exception | None:
+def error_in(returned: object, is_batch: bool = False, may_use_done: bool = False) -> Exception | None:
     """Returns a `Reject` for unfinished work, a `ReturnedFailure` for a failure, and otherwise nothing.
 
     It looks at the value and at its direct members. It calls no method of an unknown class, and avoids
-    `isinstance`, because either could run a query or evaluate a lazy proxy.
+    `isinstance`, because either could run a query or evaluate a lazy proxy. The handler's own `Done`
+    exempts data that only looks like a failure.
     """
+    is_data = False
     if type(returned) is Done:
-        returned = returned.result
+        returned, is_data = returned.result, not returned._is_implied
     if type(returned) in _PLAIN:
         return None
     values = [returned, *_members(returned)]
@@ -39,11 +41,13 @@ def error_in(returned: object, is_batch: bool = False) -> Exception | None:
             f"the handler returned unfinished work ({_described(unfinished[0], returned)}); finish it before "
             "you return, as in await asyncio.gather(*coroutines), future.result() or list(map(...))"
         )
-    failures = [(each, failure) for each in values if (failure := _failure_of(each)) is not None]
+    failures = [(each, failure) for each in values if (failure := _failure_of(each, is_data)) is not None]
     if not failures:
         return None
     value, failure = failures[0]
     advice = "call item.fail(error) for each item that has failed" if is_batch else "use raise error"
+    if may_use_done and _failure_of(value, is_data=True) is None:
+        advice += ", or return Done(value) if it is no failure"
     what = failure if type(failure) is str else _described(value, returned)
     error = ReturnedFailure(f"the handler returned a failure ({what}) instead of raising it; {advice}")
     error.__cause__ = failure if issubclass(type(failure), BaseException) else None
@@ -75,7 +79,7 @@ def _is_unfinished(value: Any) -> bool:
     return issubclass(kind, _LAZY) or kind.__module__ == "itertools"
 
 
-def _failure_of(value: Any) -> Any:
+def _failure_of(value: Any, is_data: bool) -> Any:
     """Returns the exception, or a text if the failure has none."""
     kind = type(value)
     if issubclass(kind, BaseException):
@@ -86,7 +90,7 @@ def _failure_of(value: Any) -> Any:
         return "a cancelled future" if value.cancelled() else value.exception()
     if issubclass(kind, _MAPS):
         get = next(base.get for base in _MAPS if issubclass(kind, base))
-        if type(entries := get(value, _FAILURES_KEY)) in (list, tuple) and entries:
+        if not is_data and type(entries := get(value, _FAILURES_KEY)) in (list, tuple) and entries:
             return f"{_FAILURES_KEY} with {entries[0]!r}"[:_FAILURE_CHARACTERS_MAX]
         # With any other reason, a status such as "rejected" is ordinary data.
         if issubclass(type(reason := get(value, "reason")), BaseException):

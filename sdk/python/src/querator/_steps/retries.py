@@ -6,7 +6,7 @@ from dataclasses import dataclass, replace
 from .._base import Json
 from .._base.durations import parse
 from .._base.error_text import members
-from .._base.verdicts import GiveBack, RetryLater, ReturnedFailure, Verdict, error_text
+from .._base.verdicts import GiveBack, Reject, RetryLater, ReturnedFailure, Verdict, error_text
 
 _DOUBLINGS_MAX = 64
 
@@ -42,7 +42,8 @@ class Retries:
         if self.retry_on is None or isinstance(error, (*self.retry_on, RetryLater, GiveBack)):
             return True
         if isinstance(error, ReturnedFailure):
-            return error.__cause__ is None or self._lists(error.__cause__)
+            cause = error.__cause__
+            return cause is None or isinstance(cause, Reject) or self._lists(cause)
         inner = members(error)
         return bool(inner) and all(map(self._lists, inner))
 

@@ -261,5 +261,5 @@ def _output(returned: object, wanted: Any) -> Done | Split:
     if isinstance(returned, (Done, Split)):
         return returned
     done = Done(returned)
-    done._type = wanted
+    done._type, done._is_implied = wanted, True
     return done

@@ -43,6 +43,7 @@ from .._values.payloads import decode, parse_for
 from .._values.type_check import convert, convert_record
 from .._values.unknown_fields import drop_retired, unknown_fields
 from .frameworks import enter_frameworks
+from .middleware_results import checked
 from .output_encoding import write_output
 
 Handler = Callable[[Item[Any]], object]
@@ -94,7 +95,7 @@ class Result:
         Middleware therefore sees a wait as a normal return, and does not roll back what the steps have done.
         """
         attempt = item._attempt
-        if (error := error_in(returned)) is not None and raised is None:
+        if (error := error_in(returned, may_use_done=True)) is not None and raised is None:
             raised = error
         if raised is not None:
             self.raised.append(raised)
@@ -317,7 +318,7 @@ class Handlers:
         if not item._in_test:  # A test manages the connections of its own thread.
             enter_frameworks(stack)
         for middleware in self._middleware:
-            stack.enter_context(middleware(item))
+            stack.enter_context(checked(middleware(item)))
         return route.handler(item)
 
 
