@@ -66,6 +66,16 @@ def run(node, count, act=lambda _: None, **options):
     return started
 
 
+def watch_leases(monkeypatch):
+    leases = []
+    for name in ("take", "take_for_batches"):
+        take = getattr(LeaseKeeper, name)
+        monkeypatch.setattr(
+            LeaseKeeper, name, lambda self, new, take=take: (leases.extend(new), take(self, new))
+        )
+    return leases
+
+
 def hold_at_a(given):
     if given.id == "a":
         raise GiveBack(600, hold=True)
@@ -89,24 +99,32 @@ def test_a_lease_that_runs_out_in_a_frozen_worker(monkeypatch, batch_size, group
             if batch_size:
                 raise OSError  # The second item waits for its half of the batch.
 
-    leases = []
-    for name in ("take", "take_for_batches"):
-        take = getattr(LeaseKeeper, name)
-        monkeypatch.setattr(
-            LeaseKeeper, name, lambda self, new, take=take: (leases.extend(new), take(self, new))
-        )
+    leases = watch_leases(monkeypatch)
     node = Node(items(item("a", group=group), item("b", group=group)))
     assert (set(run(node, 2, freeze, batch_size=batch_size)), node.releases) == ({"a"}, ["b"])
 
 
-def test_the_wall_clock_counts_only_if_the_call_has_outlasted_the_lease():
+def test_a_long_poll_is_no_pause_and_the_wall_clock_is_ignored():
     async def late(_):
-        await asyncio.sleep(0.3)
-        return items(item("late", "250ms", lease_deadline=past))
+        return await asyncio.sleep(1.1, items(item("a", "1s", lease_deadline="2020-01-01T00:00:00Z")))
 
-    past = "2020-01-01T00:00:00Z"
-    node = Node(late, items(item("prompt", lease_deadline=past)))
-    assert (run(node, 2), node.releases) == (["prompt"], ["late"])
+    assert run(Node(late), 1) == ["a"]
+
+
+@both_kinds
+def test_a_pause_shortens_the_leases_of_a_response_that_has_waited(monkeypatch, batch_size):
+    async def frozen(_):
+        monkeypatch.setattr(time, "monotonic", lambda: monotonic() + 29)
+        return items(item("expired", "28s"), item("a", "1m"))
+
+    def note_time_left(given):
+        left[given.id] = next(each.deadline for each in leases if each.item is given) - time.monotonic()
+
+    monotonic, leases, left = time.monotonic, watch_leases(monkeypatch), {}
+    node = Node(frozen, items(item("later", "28s")))
+    assert run(node, 3, note_time_left, batch_size=batch_size) == ["a", "later"]
+    assert node.releases == ["expired"]
+    assert left["a"] <= 31
 
 
 def test_a_hold_releases_the_prefetched_items_of_its_partition(monkeypatch):
@@ -133,6 +151,43 @@ def test_a_hold_releases_the_batches_that_have_not_started():
     node = Node(items(item("a"), item("b"), item("c"), item("d"), item("e")))
     assert run(node, 5, hold_at_a, batch_size=2, batch_wait=300) == ["a"]
     assert node.releases == list("abcde")
+
+
+def test_a_hold_covers_other_batches_while_its_own_batch_is_reported():
+    class SlowToComplete(Node):
+        async def handle_async_request(self, request):
+            if request.url.path.endswith(".complete"):
+                completing.set()
+                await may_complete.wait()
+            return await super().handle_async_request(request)
+
+    async def during_the_complete(_):
+        await completing.wait()
+        return items(item("c"), item("d"))
+
+    def hold_or_continue(given):
+        if given.id == "a":
+            given.fail(GiveBack(600, hold=True))
+        elif given.id == "f":
+            loops[0].call_soon_threadsafe(may_complete.set)
+
+    async def first(_):
+        loops.append(asyncio.get_running_loop())
+        return items(item("a"), item("b"))
+
+    loops, completing, may_complete = [], asyncio.Event(), asyncio.Event()
+    node = SlowToComplete(first, during_the_complete, items(item("e"), item("f"), partition=1))
+    assert run(node, 6, hold_or_continue, batch_size=2, concurrency=3) == list("abef")
+    assert node.releases == list("acd")
+
+
+def test_a_hold_that_is_never_sent_delays_no_release():
+    def fail_both(given):
+        given.fail(GiveBack(600, hold=given.id == "b"))
+
+    node = Node(items(item("a", group="g"), item("b", group="g")))
+    run(node, 2, fail_both, batch_size=2)
+    assert (node.releases, node.holds) == (["a", "b"], [])
 
 
 def test_a_hold_of_one_item_ends_the_calls_of_a_split_batch():

@@ -8,7 +8,7 @@ from collections.abc import Callable, Iterable, Sequence
 from typing import Any, cast
 
 from .._base.telemetry import Carrier
-from .._base.verdicts import Verdict
+from .._base.verdicts import Verdict, hold_seconds
 from .._steps.item import Item
 from .batch_item import BatchItem
 from .handlers import Result
@@ -50,6 +50,8 @@ class BatchCalls:
         """How many calls were made."""
         self.trace: Carrier = {}
         """The span of the latest call."""
+        self.on_hold: Callable[[int, float], object] | None = None
+        """Gets the partition and the seconds as soon as an outcome asks for a hold."""
         self._items = cast(list[BatchItem], list(items))
         self._data = [item.data for item in items]
         self._outcomes: dict[int, Result] = {}
@@ -110,7 +112,10 @@ class BatchCalls:
         """Gives items an outcome other than completion, which replaces any earlier one."""
         for position in positions:
             self._outcomes[position] = result
-            if (item := self._items[position]).group:
+            item = self._items[position]
+            if result.verdict.hold and self.on_hold:
+                self.on_hold(item.partition, hold_seconds(result.verdict))
+            if item.group:
                 group = item.tenant, item.group
                 self._blocked_after[group] = min(position, self._blocked_after.get(group, position))
 

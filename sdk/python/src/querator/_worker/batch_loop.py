@@ -18,6 +18,7 @@ from .batch_recovery import BatchRecovery, suspects_among
 from .batch_watching import BatchWatcher
 from .handler_run import Run, Runner
 from .handlers import Handlers
+from .holds import UnsentHolds
 from .intake import BUSY_WAIT_SECONDS, Ask, Source, next_asks
 from .lease_extension import Lease
 from .options import Plan
@@ -175,8 +176,10 @@ class BatchLoop(work_loop.WorkLoop):
 
     async def _work_on(self, leases: list[Lease], calls: BatchCalls) -> None:
         source = self._sources[leases[0].item.queue]
+        holds = UnsentHolds(source.settler.holds)
+        calls.on_hold = holds.add
         stuck = await self._watcher.run_calls(leases, calls, source.may_start)
-        await self._report(leases, calls)
+        await self._report(leases, calls, holds)
         if any(map(source.settler.holds.covers, leases)):  # A batch releases its held items when it starts.
             self._filling.make_all_due(time.monotonic())
         del self._running[calls]
@@ -186,8 +189,8 @@ class BatchLoop(work_loop.WorkLoop):
         else:
             self._free_slots()
 
-    async def _report(self, leases: list[Lease], calls: BatchCalls) -> None:
-        await BatchOutcomes(self._reporter, leases, calls).report()
+    async def _report(self, leases: list[Lease], calls: BatchCalls, holds: UnsentHolds | None = None) -> None:
+        await BatchOutcomes(self._reporter, leases, calls).report(holds)
         self._room += len(leases)
 
 

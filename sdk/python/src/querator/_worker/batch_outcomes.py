@@ -4,6 +4,7 @@ import asyncio
 import json
 from collections import Counter
 from collections.abc import Iterator
+from contextlib import nullcontext
 from dataclasses import replace
 
 from .._base.errors import QueratorError, ends_worker
@@ -11,6 +12,7 @@ from .._base.log import warn, warn_of
 from .._base.verdicts import Verdict, error_text
 from .batch_calls import COMPLETED, RELEASED, BatchCalls
 from .failure_log import free_variables, log_if_last
+from .holds import UnsentHolds
 from .lease_extension import Lease
 from .outcome_batching import CALL_BYTES_MAX
 from .reporting import Reporter
@@ -35,14 +37,15 @@ class BatchOutcomes:
         self._fates: list[str] = ["lost"] * len(leases)
         self._call_errors: dict[int, str] = {}
 
-    async def report(self) -> None:
+    async def report(self, holds: UnsentHolds | None) -> None:
         partitions: dict[int, list[int]] = {}
         for position, lease in enumerate(self._leases):
+            positions = partitions.setdefault(lease.item.partition, [])
             if not lease.lost:
-                partitions.setdefault(lease.item.partition, []).append(position)
+                positions.append(position)
         self._source.keeper.drop_from_batch([lease for lease in self._leases if lease.lost])
         try:
-            await asyncio.gather(*map(self._report_partition, partitions.values()))
+            await asyncio.gather(*(self._report_partition(*each, holds) for each in partitions.items()))
         finally:
             self._source.keeper.drop_from_batch(self._leases)
         for position, lease in enumerate(self._leases):
@@ -55,12 +58,21 @@ class BatchOutcomes:
                 free_variables(outcome)
         self._reporter.counts.update(counts)
 
-    async def _report_partition(self, positions: list[int]) -> None:
+    async def _report_partition(
+        self, partition: int, positions: list[int], holds: UnsentHolds | None
+    ) -> None:
         """A retry or a release makes the node take back the rest of a group, so the order matters."""
+        with holds.sending(partition) if holds else nullcontext():
+            releases = await self._complete_and_retry(positions)
+            await self._release({verdict: each for verdict, each in releases.items() if verdict.hold})
+        await self._release({verdict: each for verdict, each in releases.items() if not verdict.hold})
+
+    async def _complete_and_retry(self, positions: list[int]) -> dict[Verdict, list[int]]:
+        """Returns the items that remain to be released."""
         if completed := [each for each in positions if self._outcomes[each] is COMPLETED]:
             await self._send(completed, [COMPLETED.verdict] * len(completed))
             if len(completed) == len(positions):
-                return
+                return {}
             self._calls.decide([each for each in completed if self._fates[each] == "lost"], RELEASED)
         outcomes = self._calls.outcomes()
         failures: list[int] = []
@@ -74,7 +86,10 @@ class BatchOutcomes:
                 failures.append(position)
         for share in self._requests_for(failures):
             await self._send(list(share), list(share.values()))
-        for verdict in sorted(releases, key=lambda each: (not each.hold, not each.delay)):
+        return releases
+
+    async def _release(self, releases: dict[Verdict, list[int]]) -> None:
+        for verdict in sorted(releases, key=lambda each: not each.delay):
             await self._send(releases[verdict], [verdict] * len(releases[verdict]))
 
     def _requests_for(self, failures: list[int]) -> Iterator[dict[int, Verdict]]:

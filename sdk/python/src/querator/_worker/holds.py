@@ -4,7 +4,7 @@ import asyncio
 import math
 import time
 from collections.abc import Iterator
-from contextlib import contextmanager
+from contextlib import ExitStack, contextmanager
 from dataclasses import dataclass, field
 
 from .lease_extension import Lease
@@ -25,7 +25,7 @@ class Holds:
 
     @contextmanager
     def sending(self, partition: int, seconds: float) -> Iterator[None]:
-        """Surrounds the call that tells the node about a hold."""
+        """Lasts until the node has answered the call that tells it about a hold."""
         earlier = self._latest.get(partition)
         hold = _Hold(max(time.monotonic() + seconds, earlier.ends_at if earlier else 0))
         self._latest[partition] = hold
@@ -44,3 +44,19 @@ class Holds:
         """Comes before a release. Until the node knows of the hold, it would deliver the item again."""
         if hold := self._latest.get(partition):
             await hold.answered.wait()
+
+
+class UnsentHolds:
+    """The holds of one batch. They cover other batches while this one reports its other outcomes."""
+
+    def __init__(self, holds: Holds) -> None:
+        self._holds = holds
+        self._by_partition: dict[int, ExitStack] = {}
+
+    def add(self, partition: int, seconds: float) -> None:
+        stack = self._by_partition.setdefault(partition, ExitStack())
+        stack.enter_context(self._holds.sending(partition, seconds))
+
+    def sending(self, partition: int) -> ExitStack:
+        """Must end even if no hold is left to send, because every release without a hold waits for it."""
+        return self._by_partition.pop(partition, None) or ExitStack()

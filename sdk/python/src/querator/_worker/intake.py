@@ -12,6 +12,7 @@ from .._base.telemetry import Telemetry
 from .._transport.connection import Call, Connection
 from .lease_extension import Lease, LeaseKeeper
 from .outcome_batching import Settler
+from .pauses import Pauses
 from .polling import WAIT_SECONDS, Contact, Poller, ReadItem
 
 _ASKS_MAX = 2
@@ -39,6 +40,7 @@ class Source:
         spawn: Callable[[Coroutine[Any, Any, None]], object],
         settler: Settler,
         read_item: ReadItem,
+        pauses: Pauses,
         takes_batches: bool,
     ) -> None:
         self.keeper = LeaseKeeper(connection, telemetry.queue, spawn)
@@ -48,6 +50,7 @@ class Source:
         """The last call returned items."""
         self._came_full = False
         self._read_item = read_item
+        self._pauses = pauses
         self._takes_batches = takes_batches
         self._connection = connection
         self._telemetry = telemetry
@@ -106,7 +109,7 @@ class Source:
         """Each call in flight needs its own client id."""
         if self._idle:
             return self._idle.pop()
-        return Poller(self._connection, self._telemetry, self.contact, self._read_item)
+        return Poller(self._connection, self._telemetry, self.contact, self._read_item, self._pauses)
 
     def _keep(self, leases: list[Lease], asked: int) -> list[Lease]:
         if self._takes_batches:

@@ -10,7 +10,7 @@ from collections.abc import Callable
 from typing import TYPE_CHECKING, Any
 
 from .._base import Json
-from .._base.durations import as_text, parse, parse_time
+from .._base.durations import as_text, parse
 from .._base.errors import QueratorError, ends_worker
 from .._base.log import warn
 from .._base.parts import FetchPage, Page
@@ -18,6 +18,7 @@ from .._base.telemetry import Telemetry
 from .._steps.item import Item
 from .._transport.connection import ATTEMPT_SECONDS, Call, Connection, backoff
 from .lease_extension import Lease
+from .pauses import Pauses
 
 if TYPE_CHECKING:
     from .._tasks.declaration import Declaration
@@ -53,8 +54,14 @@ class Poller:
     """Makes one lease call at a time. Owned by the worker's loop."""
 
     def __init__(
-        self, connection: Connection, telemetry: Telemetry, contact: Contact, read_item: ReadItem
+        self,
+        connection: Connection,
+        telemetry: Telemetry,
+        contact: Contact,
+        read_item: ReadItem,
+        pauses: Pauses,
     ) -> None:
+        self._pauses = pauses
         self._read_item = read_item
         self._contact = contact
         self._connection = connection
@@ -114,9 +121,11 @@ class Poller:
         self._failures, self._contact.failed_at = 0, -math.inf
         loop, partition = asyncio.get_running_loop(), answer.get("partition", 0)
         cancellable, leases, waited = answer.get("cancellable", False), [], time.monotonic() - began
+        unread = min(self._pauses.unread_seconds(), waited)
         for fields in answer.get("items", ()):
             item = self._read_item(self._queue, partition, fields)
-            lease = Lease(loop, item, _time_left(fields, waited), fields.get("isolated", False), cancellable)
+            left = max(0, parse(fields["lease_left"]) - unread)
+            lease = Lease(loop, item, left, fields.get("isolated", False), cancellable)
             lease.requested_at = began
             fields.pop("bytes", None)
             lease.fields = fields
@@ -160,18 +169,6 @@ class Poller:
         if self._failures % 20 == 1:
             warn("cannot lease; trying again", queue=self._queue, error=str(error))
         await asyncio.sleep(backoff(self._failures))
-
-
-def _time_left(fields: Json, waited: float) -> float:
-    """`lease_left` is out of date if the worker was frozen while the response waited in its socket.
-
-    Only the wall clock shows that, so it is asked if the call has taken longer than the lease. If it is
-    wrong, the item is released, and the next call gets it at once.
-    """
-    left = parse(fields["lease_left"])
-    if left > waited or "lease_deadline" not in fields:
-        return left
-    return left if time.time() < parse_time(fields["lease_deadline"]).timestamp() else 0
 
 
 def _new_client_id() -> str:

@@ -22,6 +22,7 @@ from .intake import Ask, Source, next_asks
 from .lease_extension import Lease, by_group
 from .options import Plan
 from .outcome_batching import Settler
+from .pauses import Pauses
 from .prefetch import PERIOD_SECONDS, Prefetch
 from .queue_limits import QueueLimits
 from .reporting import Reporter
@@ -44,6 +45,7 @@ class WorkLoop:
         self._counts = counts
         self._connection = AsyncConnection(plan.settings)
         warn_once = cache(partial(warn, "a node is too old for hold; the items are released without it"))
+        self._pauses = Pauses()
         self._sources = {
             each.queue: Source(
                 self._connection,
@@ -51,6 +53,7 @@ class WorkLoop:
                 self._spawn,
                 Settler(self._connection, each, self._refill, warn_once),
                 handlers.read_item,
+                self._pauses,
                 takes_batches=bool(plan.batch_size),
             )
             for each in plan.queues
@@ -170,6 +173,7 @@ class WorkLoop:
     async def _check_regularly(self) -> None:
         """One task is cheaper than timers for each item."""
         while True:
+            self._pauses.note_awake()
             self._runner.check()
             self._watcher.check()
             self._ask_for_cancels()
