@@ -24,6 +24,7 @@ import java.net.Socket;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -184,6 +185,30 @@ class UndeliveredLeasesIT {
 
     assertThat(answer.join().status()).isEqualTo(200);
     assertThat(answer.join().as(QueueLeaseResponse.getDefaultInstance()).getItemsList()).isEmpty();
+  }
+
+  @Test
+  void keepsAStrictGroupInOrderWhileTheForwardingNodeIsFrozen() throws Exception {
+    queue.complete(queue.leaseOne().getId());
+    queue.update(info -> info.setStrictOrder(true).setLeaseTimeout("8s").setRetryDelayMax("1s"));
+    List<String> events = List.of("1", "2", "3");
+    events.forEach(event -> queue.produce(TestQueue.item(event).toBuilder().setGroup("g").build()));
+    holdCommits();
+    CompletableFuture<Answer> answer = forward("next");
+    awaitHeldCommit();
+
+    commitWhileFrozen(forwarder);
+    TestQueue onOwner = new TestQueue(cluster.api(owner), name);
+    List<String> delivered = new ArrayList<>();
+    while (delivered.size() < events.size()) {
+      QueueLeaseResponse leased = onOwner.lease(1);
+      delivered.addAll(TestQueue.payloads(leased));
+      onOwner.complete(leased.getItems(0).getId());
+    }
+    cluster.node(forwarder).signal("CONT");
+
+    delivered.addAll(TestQueue.payloads(answer.join().as(QueueLeaseResponse.getDefaultInstance())));
+    assertThat(delivered).isEqualTo(events);
   }
 
   private CompletableFuture<Answer> forward(String call) {
