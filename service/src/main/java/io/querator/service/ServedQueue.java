@@ -376,11 +376,6 @@ public final class ServedQueue {
         : counted(completing, () -> leases.next(slot, command, waits, deadline));
   }
 
-  /// See [LeaseCalls#unlessRunOut]. The caller of [#next] must check its result with this.
-  public LeaseAnswer unlessRunOut(Waiter waiter, LeaseAnswer answer) {
-    return leases.unlessRunOut(waiter, answer);
-  }
-
   /// See [LeaseCalls#giveBack].
   public void giveBack(GiveBack lease) {
     leases.giveBack(lease);

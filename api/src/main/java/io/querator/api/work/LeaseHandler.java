@@ -125,7 +125,9 @@ public record LeaseHandler(
     return switch (result) {
       case LeaseResult.Answered(LeaseAnswer.Leased leased) -> {
         context.giveBackIfUnanswered(queue, GiveBack.of(leased));
-        yield messages.of(queue, waiter, leased, context);
+        yield messages
+            .unlessRunOut(queue, waiter, leased, context)
+            .orElseThrow(Refusals::leaseRanOut);
       }
       case LeaseResult.Answered(LeaseAnswer.RanOut()) -> throw Refusals.leaseRanOut();
       case LeaseResult.Answered(LeaseAnswer.Ended(var reason)) -> throw Refusals.noLease(reason);

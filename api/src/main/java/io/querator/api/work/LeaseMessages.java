@@ -10,6 +10,7 @@ import io.querator.client.message.QueueLeaseItem;
 import io.querator.client.message.QueueLeaseResponse;
 import io.querator.cluster.Release;
 import io.querator.queue.IdTexts;
+import io.querator.queue.LeaseCommand.GiveBack;
 import io.querator.queue.LeasedItem;
 import io.querator.queue.time.NodeClock;
 import io.querator.queue.waiting.LeaseAnswer;
@@ -17,14 +18,22 @@ import io.querator.queue.waiting.Waiter;
 import io.querator.service.ServedQueue;
 import io.querator.storage.Micros;
 import io.querator.storage.item.ItemExtra;
+import java.util.Optional;
 import java.util.function.Predicate;
 
 /// Converts leases to API messages.
 ///
 /// @param clusterSupports whether all nodes of the cluster have the features of a release
 public record LeaseMessages(NodeClock clock, Predicate<Release> clusterSupports) {
-  QueueLeaseResponse of(
+  /// Returns the response for a lease. If the lease has run out, gives it back and returns empty.
+  Optional<QueueLeaseResponse> unlessRunOut(
       ServedQueue queue, Waiter request, LeaseAnswer.Leased leased, RequestContext context) {
+    // The check and `lease_left` share one reading, because the node can freeze between two.
+    long now = Micros.of(clock.instant());
+    if (request.hasRunOut(leased, now)) {
+      queue.giveBack(GiveBack.of(leased));
+      return Optional.empty();
+    }
     boolean usesSqs = !queue.record().definition().options().sqs().isEmpty();
     QueueLeaseResponse.Builder answer =
         QueueLeaseResponse.newBuilder().setQueueName(queue.name()).setPartition(leased.partition());
@@ -33,7 +42,7 @@ public record LeaseMessages(NodeClock clock, Predicate<Release> clusterSupports)
     boolean keeps = queue.settings().keeping().keeps();
     boolean canLoop = supported && clusterSupports.test(Release.V0_5);
     IdTexts ids = new IdTexts();
-    String left = context.optionalFields() ? leftUntil(leased.endsAt()) : "";
+    String left = context.optionalFields() ? duration(leased.endsAt() - now) : "";
     Times times = null;
     for (LeasedItem item : leased.items()) {
       times = times != null && times.fit(item) ? times : times(item);
@@ -67,7 +76,7 @@ public record LeaseMessages(NodeClock clock, Predicate<Release> clusterSupports)
       }
       answer.addItems(message);
     }
-    return answer.build();
+    return Optional.of(answer.build());
   }
 
   /// The converted times of `first`, which are reused for the following items that have the same
@@ -84,12 +93,10 @@ public record LeaseMessages(NodeClock clock, Predicate<Release> clusterSupports)
 
   /// Returns the time until `deadline` by this node's calendar, as a duration string.
   String left(long deadline) {
-    return leftUntil(deadline - clock.jumpedMicros());
+    return duration(deadline - clock.jumpedMicros() - Micros.of(clock.instant()));
   }
 
-  /// Like [#left], for a time of the monotonic clock.
-  private String leftUntil(long endsAt) {
-    long micros = Math.max(0, endsAt - Micros.of(clock.instant()));
-    return GoDuration.format(Micros.duration(micros));
+  private static String duration(long micros) {
+    return GoDuration.format(Micros.duration(Math.max(0, micros)));
   }
 }

@@ -201,10 +201,12 @@ final class NextHandler implements CallHandler<QueueNextRequest, QueueLeaseRespo
         List<String> cancelled = RefusedIds.cancelled(ids, lost); // This may block.
         QueueLeaseResponse.Builder answer =
             QueueLeaseResponse.newBuilder().setQueueName(queue.name()).setPartition(slot.index());
-        if (received.grant(queue, queue.unlessRunOut(waiter, lease))
-            instanceof LeaseAnswer.Leased leased) {
-          answer = leases.messages().of(queue, waiter, leased, context).toBuilder();
-          received.describe(leased, answer);
+        if (received.grant(queue, lease) instanceof LeaseAnswer.Leased leased) {
+          var items = leases.messages().unlessRunOut(queue, waiter, leased, context);
+          if (items.isPresent()) {
+            answer = items.get().toBuilder();
+            received.describe(leased, answer);
+          }
         }
         yield answer
             .addAllCancelled(cancelled)

@@ -113,7 +113,10 @@ class ForwardedNextTest {
       return QueueLeaseResponse.getDefaultInstance();
     }
     QueueLeaseResponse.Builder answer =
-        messages.of(queue, new Waiter("client", 1), leased, context).toBuilder();
+        messages
+            .unlessRunOut(queue, new Waiter("client", 1), leased, context)
+            .orElseThrow()
+            .toBuilder();
     received.describe(leased, answer);
     return answer.build();
   }
@@ -175,6 +178,18 @@ class ForwardedNextTest {
   @Test
   void givesBackALeaseThatRanOutWhileTheSenderWasFrozen() {
     assertThat(sendAndFreeze(Duration.ofMinutes(2)).getItemsList()).isEmpty();
+
+    assertGivenBack();
+  }
+
+  @Test
+  void givesBackALeaseThatRanOutJustBeforeItsResponseIsBuilt() {
+    LeaseAnswer.Leased leased = owner.lease(queue, 1);
+    LeaseMessages messages = new LeaseMessages(clock, _ -> true);
+    RequestContext context = RequestContext.of(FROM_SENDER);
+    frozen = Duration.ofMinutes(2);
+
+    assertThat(messages.unlessRunOut(queue, new Waiter("client", 1), leased, context)).isEmpty();
 
     assertGivenBack();
   }

@@ -182,7 +182,7 @@ public final class LeaseCalls {
   }
 
   /// Gives back a lease that has run out on its way, for example while this node was frozen.
-  public LeaseAnswer unlessRunOut(Waiter waiter, LeaseAnswer answer) {
+  private LeaseAnswer unlessRunOut(Waiter waiter, LeaseAnswer answer) {
     if (answer instanceof LeaseAnswer.Leased leased && waiter.hasRunOut(leased, in(0))) {
       giveBack(GiveBack.of(leased));
       return new LeaseAnswer.RanOut();
