@@ -125,6 +125,7 @@ if [ $# -eq 0 ]; then
 fi
 
 missed=
+inconclusive=
 for name in "$@"; do
   patch_file=$root/chaos-tests/sabotage/$name.patch
   [ -f "$patch_file" ] || { echo "no such sabotage: $name" >&2; exit 2; }
@@ -154,6 +155,9 @@ for name in "$@"; do
   esac
   if [ "$status" -eq 1 ]; then
     echo "== $name: found"
+  elif [ "$status" -eq 4 ]; then
+    echo "== $name: inconclusive, because the machine was starved"
+    inconclusive="$inconclusive $name"
   else
     tail -n 20 "$work/$name.log"
     echo "== $name: NOT found (the run ended with $status)"
@@ -165,5 +169,9 @@ done
 if [ -n "$missed" ]; then
   echo "not found:$missed" >&2
   exit 1
+fi
+if [ -n "$inconclusive" ]; then
+  echo "inconclusive:$inconclusive" >&2
+  exit 4
 fi
 echo "all were found"

@@ -64,7 +64,7 @@ final class Watcher {
     long asked = clock.getAsLong();
     Optional<JsonNode> told = cluster.page(name);
     if (clock.getAsLong() - asked > SLOW_NANOS) {
-      history.add(new Entry.Standstill(new Span(asked, clock.getAsLong())));
+      history.add(new Entry.Standstill(new Span(asked, clock.getAsLong()), false));
     }
     told.ifPresent(page -> {
       long at = clock.getAsLong();

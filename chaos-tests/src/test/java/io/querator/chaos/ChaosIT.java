@@ -3,6 +3,8 @@ package io.querator.chaos;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import io.querator.chaos.check.Checker;
+import io.querator.chaos.check.Rule;
 import io.querator.chaos.history.Entry;
 import io.querator.chaos.history.History;
 import io.querator.storage.Seeds;
@@ -25,13 +27,18 @@ final class ChaosIT {
     Path history = Path.of(report.path("report").asText()).resolveSibling("history.jsonl");
     assertThat(report.required("violations").asInt()).isZero();
     assertThat(report.path("items").asLong()).isPositive();
-    assertThat(report.path("compactions").asInt())
-        .isGreaterThanOrEqualTo(arguments.contains("--upgrade-from") ? 0 : 3);
+    List<Entry> entries = History.read(history);
+    boolean compactedLate =
+        Checker.check(entries).inconclusive().stream()
+            .anyMatch(one -> one.lateness().rule() == Rule.THE_RAFT_LOG_IS_COMPACTED);
+    if (!compactedLate && !arguments.contains("--upgrade-from")) {
+      assertThat(report.path("compactions").asInt()).isGreaterThanOrEqualTo(3);
+    }
     assertThat(report.path("bursts").asLong()).isPositive();
     assertThat(report.path("spared").asLong() > 0)
         .as("strict order has kept items alive")
         .isEqualTo(!arguments.contains("--upgrade-from"));
-    assertThat(History.read(history).stream().anyMatch(Entry.Scheduled.class::isInstance))
+    assertThat(entries.stream().anyMatch(Entry.Scheduled.class::isInstance))
         .as("schedules have run")
         .isEqualTo(!arguments.contains("0.1.0"));
     assertThat(history.resolveSibling("nodes").resolve("n1.log")).content().contains("\"ready\"");

@@ -50,7 +50,7 @@ final class LastingFaultsIT {
   private static Rule ruleAboutTheFault(FaultKind fault) {
     return switch (fault) {
       case LOSE_FOLDERS -> Rule.A_BROKEN_FAILOVER_IS_REPORTED;
-      case RETURN_OLD_PROCESS -> Rule.A_FAULT_STAYS_WHERE_IT_IS;
+      case RETURN_OLD_PROCESS -> Rule.A_REPLACED_PROCESS_STAYS_OUT;
       case BLOCK_LOG, CHANGE_SEEDS, ROLL_SEEDS -> Rule.A_HEALED_CLUSTER_IS_QUIET;
       default -> Rule.A_BROKEN_NODE_IS_NAMED;
     };

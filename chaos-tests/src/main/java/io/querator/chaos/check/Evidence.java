@@ -17,6 +17,7 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Function;
+import java.util.function.Predicate;
 
 /// A history's entries, indexed for the rules. It does not change after it is built.
 final class Evidence {
@@ -26,6 +27,9 @@ final class Evidence {
 
   /// How long a node keeps trying to learn the outcome of a commit.
   static final long COMMIT_TIMEOUT_NANOS = 10_000_000_000L;
+
+  /// The fault that resets connections between nodes.
+  static final String RESET = "reset-mid-call";
 
   /// The faults that can withhold a node's response without any error for the client.
   private static final Set<String> KEEP_ANSWERS =
@@ -260,15 +264,20 @@ final class Evidence {
   /// answer without any delay.
   boolean resetsLinks(Span span) {
     return faults.stream()
-        .anyMatch(fault -> fault.kind().equals("reset-mid-call") && fault.span().overlaps(span));
+        .anyMatch(fault -> fault.kind().equals(RESET) && fault.span().overlaps(span));
   }
 
   /// Returns the end of a call, or of the faults that were in force then. Those can hold the call's
   /// messages back.
   long endOfFaults(Span call) {
+    return endOfFaults(call, _ -> true);
+  }
+
+  /// Like [#endOfFaults(Span)], but only for the faults that `counts` accepts.
+  long endOfFaults(Span call, Predicate<Entry.Fault> counts) {
     long end = call.end();
     for (Entry.Fault fault : faults) {
-      if (!fault.planned() && fault.span().start() <= end) {
+      if (!fault.planned() && counts.test(fault) && fault.span().start() <= end) {
         end = Math.max(end, fault.span().end());
       }
     }

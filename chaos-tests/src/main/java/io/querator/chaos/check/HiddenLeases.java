@@ -22,9 +22,6 @@ final class HiddenLeases {
   /// the call's timeout is. It leases in the same commit, also if its client has gone by then.
   private static final long NEXT_WAIT_NANOS = Duration.ofMinutes(1).toNanos();
 
-  /// After this long, a node gives up a lease on another node, and may answer with other items.
-  private static final long ELSEWHERE_NANOS = Duration.ofSeconds(2).toNanos();
-
   private final long leaseNanos;
 
   /// Sorted by the end of their time.
@@ -74,8 +71,7 @@ final class HiddenLeases {
     return call.result() == Result.UNKNOWN
         || call.tookLong()
         || evidence.resetsLinks(span)
-        || (evidence.delaysNodes(span)
-            && (call.items().isEmpty() || span.end() - span.start() >= ELSEWHERE_NANOS));
+        || (evidence.delaysNodes(span) && (call.items().isEmpty() || call.outlastedTheOwner()));
   }
 
   /// Returns when a `queue.next` has stopped waiting at the latest. A failover can outlast its

@@ -8,18 +8,20 @@ import java.util.Locale;
 /// @param lateness what would be a violation on another machine
 /// @param time in which the cluster should have acted
 /// @param starvedNanos for how much of that time the machine was starved
-/// @param othersPercent the average load meanwhile, without the busiest process of the run
+/// @param othersPercent the average load meanwhile, without the busiest process of the run, or 0 if
+///   only stalls of the recording process show the starvation
 public record Inconclusive(Violation lateness, Span time, long starvedNanos, long othersPercent) {
   private static final double NANOS_PER_SECOND = 1e9;
 
   public String text() {
     return String.format(
         Locale.ROOT,
-        "%s (the machine was starved for %.1f of these %.1f s, with a load of %d %% apart from the"
-            + " run's busiest process)",
+        "%s (the machine was starved for %.1f of these %.1f s, %s)",
         lateness.text(),
         starvedNanos / NANOS_PER_SECOND,
         time.nanos() / NANOS_PER_SECOND,
-        othersPercent);
+        othersPercent == 0
+            ? "in which the clients were stalled"
+            : "with a load of " + othersPercent + " % apart from the run's busiest process");
   }
 }

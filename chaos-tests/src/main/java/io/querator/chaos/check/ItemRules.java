@@ -1,6 +1,7 @@
 package io.querator.chaos.check;
 
 import io.querator.chaos.check.Item.Delivery;
+import io.querator.chaos.check.UnseenAttempts.Loss;
 import io.querator.chaos.history.Entry;
 import io.querator.chaos.history.Result;
 import io.querator.chaos.history.Span;
@@ -40,6 +41,7 @@ final class ItemRules {
   static List<Violation> check(Evidence evidence, Set<String> diedDuringALag, LeaseCounts counts) {
     ItemRules rules = new ItemRules(evidence, counts);
     evidence.items().forEach(item -> rules.check(item, diedDuringALag.contains(item.payload())));
+    rules.violations.addAll(rules.unseen.unexcused());
     return rules.violations;
   }
 
@@ -67,8 +69,12 @@ final class ItemRules {
   /// An item breaks a rule once, since each violation shows its whole history.
   private void broken(Rule rule, Item item, String text) {
     if (broken.add(rule)) {
-      violations.add(new Violation(rule, item.payload() + ": " + text, item.evidence()));
+      violations.add(violation(rule, item, text));
     }
+  }
+
+  private static Violation violation(Rule rule, Item item, String text) {
+    return new Violation(rule, item.payload() + ": " + text, item.evidence());
   }
 
   private void checkOrigin(Item item) {
@@ -195,16 +201,13 @@ final class ItemRules {
         attempts = 0;
       }
       int missing = delivery.item().attempts() - 1 - attempts;
-      int excused = unseen.max(queue, since, delivery.call().span().end());
-      counts.add(Rule.ATTEMPTS_ARE_COUNTED, excused == 0);
-      if (missing > excused) {
-        broken(
-            Rule.ATTEMPTS_ARE_COUNTED,
-            item,
-            missing
-                + " attempts before attempt "
-                + delivery.item().attempts()
-                + " nobody has seen");
+      long until = delivery.call().span().end();
+      counts.add(Rule.ATTEMPTS_ARE_COUNTED, !unseen.mayHide(queue, since, until));
+      if (missing > 0) {
+        String text =
+            missing + " attempts before attempt " + delivery.item().attempts() + " nobody has seen";
+        Violation violation = violation(Rule.ATTEMPTS_ARE_COUNTED, item, text);
+        unseen.addBeforeDelivery(new Loss(queue, since, until, missing, violation));
       }
       attempts = delivery.item().attempts() - (Holdings.isReleased(item, delivery) ? 1 : 0);
       since = delivery.call().span().start();
@@ -230,12 +233,19 @@ final class ItemRules {
       broken(Rule.DEAD_MEANS_GIVEN_UP, item, "it is leased again after it was in the dead queue");
     }
     boolean asked = any(item.retries(), retry -> retry.dead() && retry.result() != Result.FAILED);
+    if (asked) {
+      return;
+    }
     int known = alive.isEmpty() ? 0 : alive.getLast().item().attempts();
-    long deadBy = dead.isEmpty() ? Long.MAX_VALUE : dead.getFirst().call().span().end();
-    int excused = unseen.max(queue.name(), item.produces().getFirst().span().start(), deadBy);
-    if (!asked && (queue.maxAttempts() == 0 || queue.maxAttempts() - known > excused)) {
-      broken(
-          Rule.DEAD_MEANS_GIVEN_UP, item, "it is in the dead queue after " + known + " attempts");
+    int missing = queue.maxAttempts() - known;
+    String text = "it is in the dead queue after " + known + " attempts";
+    if (queue.maxAttempts() == 0) {
+      broken(Rule.DEAD_MEANS_GIVEN_UP, item, text);
+    } else if (missing > 0) {
+      long produced = item.produces().getFirst().span().start();
+      long deadBy = dead.isEmpty() ? Long.MAX_VALUE : dead.getFirst().call().span().end();
+      Violation violation = violation(Rule.DEAD_MEANS_GIVEN_UP, item, text);
+      unseen.addBeforeDeath(new Loss(queue.name(), produced, deadBy, missing, violation));
     }
   }
 

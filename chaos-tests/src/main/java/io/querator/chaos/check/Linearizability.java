@@ -66,14 +66,14 @@ final class Linearizability {
 
   private static boolean isKnown(List<Entry> entries, Evidence evidence) {
     return entries.stream()
-        .noneMatch(
-            entry -> result(entry) == Result.UNKNOWN || isEmptyWhileDisturbed(entry, evidence));
+        .noneMatch(entry -> result(entry) == Result.UNKNOWN || mayHideALease(entry, evidence));
   }
 
-  private static boolean isEmptyWhileDisturbed(Entry entry, Evidence evidence) {
+  private static boolean mayHideALease(Entry entry, Evidence evidence) {
     return entry instanceof Entry.Lease lease
-        && lease.items().isEmpty()
-        && evidence.disturbed(lease.span().start(), lease.span().end());
+        && (evidence.resetsLinks(lease.span())
+            || (lease.items().isEmpty()
+                && evidence.disturbed(lease.span().start(), lease.span().end())));
   }
 
   private static Result result(Entry entry) {

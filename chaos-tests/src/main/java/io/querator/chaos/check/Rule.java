@@ -139,9 +139,11 @@ public enum Rule {
   THE_RAFT_LOG_IS_COMPACTED(Kind.TIMING),
   /// Within 30 s of a repair, `doctor` exits with 0, and the metric is 0 on all nodes.
   A_HEALED_CLUSTER_IS_QUIET(Kind.TIMING),
-  /// A locked table, a misconfigured node or a replaced process does not keep other nodes from
-  /// serving other partitions.
+  /// A locked table or a misconfigured node does not keep other nodes from serving other
+  /// partitions.
   A_FAULT_STAYS_WHERE_IT_IS(Kind.TIMING),
+  /// A replaced process that comes back neither evicts nor drains its successor.
+  A_REPLACED_PROCESS_STAYS_OUT(Kind.SAFETY),
   /// Nodes log in with the new password after their password file has changed.
   A_NEW_PASSWORD_IS_USED(Kind.TIMING),
   /// A node delivers the items that are due after its clock has jumped forward to the right time.

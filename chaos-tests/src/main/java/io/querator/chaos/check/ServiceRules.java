@@ -30,6 +30,7 @@ final class ServiceRules {
   private static Rule rule(ServiceCheck.Subject subject) {
     return switch (subject) {
       case OTHER_PARTITIONS -> Rule.A_FAULT_STAYS_WHERE_IT_IS;
+      case SUCCESSOR -> Rule.A_REPLACED_PROCESS_STAYS_OUT;
       case NEW_PASSWORD -> Rule.A_NEW_PASSWORD_IS_USED;
       case FAILOVER -> Rule.A_REPAIRED_CLUSTER_FAILS_OVER;
       case CLAIMED_FAILOVER -> Rule.A_CLAIMED_FAILOVER_WORKS;

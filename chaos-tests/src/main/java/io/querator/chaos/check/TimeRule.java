@@ -18,7 +18,7 @@ final class TimeRule {
 
   static List<Violation> check(Evidence evidence) {
     return judged(evidence)
-        .filter(overrun -> nanos(overrun) > MARGIN_NANOS)
+        .filter(overrun -> excessNanos(overrun) > 0)
         .map(TimeRule::violation)
         .toList();
   }
@@ -26,6 +26,11 @@ final class TimeRule {
   /// Returns the longest overrun of a checked call, or 0 if all of them ended in time.
   static long longestNanos(Evidence evidence) {
     return judged(evidence).mapToLong(TimeRule::nanos).max().orElse(0);
+  }
+
+  /// Returns how much sooner the call had to end in order to keep the rule.
+  static long excessNanos(Entry.Overrun overrun) {
+    return nanos(overrun) - MARGIN_NANOS;
   }
 
   private static Stream<Entry.Overrun> judged(Evidence evidence) {

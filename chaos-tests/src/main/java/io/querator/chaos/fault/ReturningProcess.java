@@ -38,8 +38,7 @@ record ReturningProcess(Cluster cluster, History history, LongSupplier clock) {
     old.stop(STOP);
     watch(other, node, oldProcess, failures);
     Span span = new Span(start, clock.getAsLong());
-    history.add(
-        new ServiceCheck(span, ServiceCheck.Subject.OTHER_PARTITIONS, List.copyOf(failures)));
+    history.add(new ServiceCheck(span, ServiceCheck.Subject.SUCCESSOR, List.copyOf(failures)));
   }
 
   /// Waits until `asked` lists a process other than `unwanted` as `node`, and returns it.

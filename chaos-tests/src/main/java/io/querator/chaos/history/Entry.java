@@ -121,8 +121,16 @@ public sealed interface Entry {
       Result result,
       @Nullable String answer)
       implements Entry {
-    /// How long a node waits for the items that it has requested from a partition's owner.
-    private static final Duration OWNER_TIMEOUT = Duration.ofSeconds(3);
+    /// How long a node gives a partition's owner to lease items for it.
+    private static final Duration OWNER_TIME = Duration.ofSeconds(2);
+
+    /// How long the node waits for the owner's answer, which gets another second to arrive.
+    private static final Duration OWNER_TIMEOUT = OWNER_TIME.plusSeconds(1);
+
+    /// Whether the owner's time can have run out during the call.
+    public boolean outlastedTheOwner() {
+      return span.nanos() >= OWNER_TIME.toNanos();
+    }
 
     /// Whether the call took so long that its node can have given up on a lease of the owner. The
     /// call can then still succeed, with other items or with none.
@@ -250,7 +258,9 @@ public sealed interface Entry {
       implements Entry {}
 
   /// The process that records did not get to run, or a node did not.
-  record Standstill(Span span) implements Entry {}
+  ///
+  /// @param ofRecorder whether it was the process that records, for which no node is to blame
+  record Standstill(Span span, boolean ofRecorder) implements Entry {}
 
   /// Something was broken from the start to the end of the span.
   ///

@@ -11,6 +11,8 @@ public record ServiceCheck(Span span, Subject subject, List<String> failures)
   public enum Subject {
     /// Calls to the partitions or the node that a fault must not affect.
     OTHER_PARTITIONS,
+    /// The membership of a node whose replaced process has come back.
+    SUCCESSOR,
     /// Produces after the password has changed and all sessions have ended.
     NEW_PASSWORD,
     /// Leases of an item that is due according to a clock that has jumped forward.

@@ -20,7 +20,7 @@ record Pulse(History history, LongSupplier clock) {
       LockSupport.parkNanos(BEAT_NANOS);
       now = clock.getAsLong();
       if (now > due + LATE_NANOS) {
-        history.add(new Entry.Standstill(new Span(due, now)));
+        history.add(new Entry.Standstill(new Span(due, now), true));
       }
     }
   }

@@ -313,6 +313,17 @@ class CheckerTest extends WrittenHistory {
   }
 
   @Test
+  void skipsABurstWhoseLeaseOverlapsAReset() {
+    history.add(new Entry.Fault(span(4, 5), "reset-mid-call", "links", false));
+    history.add(burst(0, 1, "a"));
+    history.add(burst(2, 3, "b"));
+    history.add(burstLease(4, 5, "b"));
+
+    assertThat(broken()).isEmpty();
+    assertThat(Checker.check(history).bursts()).isZero();
+  }
+
+  @Test
   void passesABurstThatSomeOrderExplains() {
     history.add(burst(0, 3, "a"));
     history.add(burst(0, 3, "b"));

@@ -89,7 +89,7 @@ final class DiagnosisRulesTest {
     diagnose(0, "", "", 0);
     assertThat(outages()).isOne();
 
-    history.add(new Entry.Standstill(seconds(40, 50)));
+    history.add(new Entry.Standstill(seconds(40, 50), false));
 
     assertThat(outages()).isZero();
   }

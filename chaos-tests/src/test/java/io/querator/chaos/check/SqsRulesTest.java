@@ -174,11 +174,11 @@ class SqsRulesTest {
 
   @Test
   void acceptsAnErrorOnlyIfTheMachineStalledForLong() {
-    history.add(new Entry.Standstill(new Span(0, SECOND / 2)));
+    history.add(new Entry.Standstill(new Span(0, SECOND / 2), false));
     call("connection reset", SEND, 1);
     assertThat(broken()).containsExactly(Rule.SQS_CALLS_SURVIVE_A_KILLED_NODE);
 
-    history.add(new Entry.Standstill(new Span(0, SECOND)));
+    history.add(new Entry.Standstill(new Span(0, SECOND), false));
 
     assertThat(broken()).isEmpty();
   }

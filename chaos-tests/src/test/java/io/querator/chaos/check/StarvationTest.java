@@ -89,6 +89,35 @@ final class StarvationTest extends WrittenHistory {
     assertThat(Checker.check(history).inconclusive()).isEmpty();
   }
 
+  @Test
+  void neverExcusesAnEvictedSuccessor() {
+    load(0, 90, 0, 5);
+
+    history.add(new ServiceCheck(span(0, 6_000), ServiceCheck.Subject.SUCCESSOR, List.of("gone")));
+
+    assertThat(broken()).containsExactly(Rule.A_REPLACED_PROCESS_STAYS_OUT);
+  }
+
+  @ParameterizedTest
+  @CsvSource({"1500, true, 1", "1000, true, 0", "4000, false, 0"})
+  void excusesACallThatIsLateByAStallOfTheRecorder(long millis, boolean ofRecorder, int excused) {
+    history.add(LATE_CALL);
+    history.add(new Entry.Standstill(span(60_000, 60_000 + millis), ofRecorder));
+
+    Checker.Verdict verdict = Checker.check(history);
+
+    assertThat(verdict.inconclusive()).hasSize(excused);
+    assertThat(verdict.violations()).hasSize(1 - excused);
+  }
+
+  @Test
+  void countsAStallDuringAnOverloadOnce() {
+    load(10, 14, 0, 5);
+    history.add(new Entry.Standstill(span(12_000, 16_000), true));
+
+    assertThat(Checker.check(history).starvedSeconds()).isEqualTo(6);
+  }
+
   private void load(int fromSecond, int toSecond, int idlePercent, int busiestPercent) {
     for (long second = fromSecond; second < toSecond; second++) {
       history.add(

@@ -38,7 +38,7 @@ class TimeRuleTest extends WrittenHistory {
 
   @Test
   void findsALateCallOfANodeThatIsAlsoSlowToReportItsStatus() {
-    history.add(new Entry.Standstill(span(500, 1_100)));
+    history.add(new Entry.Standstill(span(500, 1_100), false));
 
     lease(1_000, 4_900);
 

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.querator.chaos.history.Entry;
 import io.querator.chaos.history.Result;
+import java.util.Collections;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -32,7 +33,8 @@ final class UnseenAttemptsTest extends WrittenHistory {
     "pause-mid-call, 30000, 9000,  false",
     "reset-mid-call, 30000, 9000,  false",
     "pause-node,     30000, 16000, true",
-    "pause-node,     3000,  3000,  true",
+    "reset-mid-call, 30000, 16000, false",
+    "pause-node,     3000,  3000,  false",
     "kill-node,      30000, 3000,  true",
     "lose-commits,   30000, 3000,  true"
   })
@@ -48,6 +50,47 @@ final class UnseenAttemptsTest extends WrittenHistory {
     history.add(new Entry.Fault(span(0, 9_000), "pause-node", "n1", false));
     history.add(new Entry.Fault(span(8_000, 17_000), "slow-links", "links", false));
 
+    assertThat(broken()).isEmpty();
+  }
+
+  @Test
+  void doesNotAddUpPausesThroughAReset() {
+    diesUnseen(LONG_LEASE);
+    history.add(new Entry.Fault(span(0, 9_000), "pause-mid-call", "n1", false));
+    history.add(new Entry.Fault(span(8_000, 17_000), "reset-mid-call", "links", false));
+    history.add(new Entry.Fault(span(16_000, 25_000), "pause-mid-call", "n2", false));
+
+    assertThat(broken()).containsExactly(Rule.DEAD_MEANS_GIVEN_UP);
+  }
+
+  @ParameterizedTest(name = "a lease of {0} ms, a fault of {1} ms and {2} later unknown calls")
+  @CsvSource({
+    "3000,  9000, 0, false",
+    "3000,  9000, 3, true",
+    "3000,  3000, 3, false",
+    "30000, 9000, 3, false"
+  })
+  void limitsWhatAFaultExcuses(long leaseMillis, long faultMillis, int calls, boolean isExcused) {
+    history.add(new Entry.Queue("many", 1, leaseMillis, "dead", 4));
+    history.add(new Entry.Fault(span(10, 10 + faultMillis), "kill-node", "n1", false));
+    produce(0, 1, Result.OK, "m").lease(2, 3, item("m", 1, 1));
+    lease("dead", 40_000, 40_001, item("m", 1, 1)).rest("dead", List.of("m"));
+    history.addAll(Collections.nCopies(calls, unknownLease(50_000, 50_001, "0 no answer")));
+
+    assertThat(broken()).isEqualTo(verdict(isExcused));
+  }
+
+  @Test
+  void excusesNoMoreItemsThanACallHasAskedFor() {
+    history.add(new Entry.Queue("many", 1, LONG_LEASE, "dead", 1));
+    produce(0, 1, Result.OK, "m1", "m2").rest("dead", List.of("m1", "m2"));
+
+    history.add(unknownLease(10, 20, "0 no answer"));
+    assertThat(Checker.check(history).violations())
+        .extracting(Violation::rule)
+        .containsExactly(Rule.DEAD_MEANS_GIVEN_UP);
+
+    history.add(unknownLease(30, 40, "0 no answer"));
     assertThat(broken()).isEmpty();
   }
 

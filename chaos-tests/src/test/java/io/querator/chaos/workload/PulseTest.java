@@ -28,8 +28,8 @@ final class PulseTest {
 
     assertThat(History.read(file))
         .containsExactly(
-            new Entry.Standstill(new Span(BEAT, SECOND)),
-            new Entry.Standstill(new Span(SECOND + BEAT, 2 * SECOND)));
+            new Entry.Standstill(new Span(BEAT, SECOND), true),
+            new Entry.Standstill(new Span(SECOND + BEAT, 2 * SECOND), true));
   }
 
   /// Advances by a second with each reading, and stops the pulse at the third.
