@@ -24,7 +24,7 @@ final class LeaseTableTest {
   void listsTheFirstLeasedPositionsOfARange(int max) {
     // The leases interleave, and the order of their deadlines is not that of their positions.
     for (int id = 0; id < 10; id++) {
-      long remainder = id * 7 % 10;
+      long remainder = id * 7L % 10;
       lease(id, LongStream.range(0, 100).filter(position -> position % 10 == remainder));
     }
     for (long position = 0; position < 100; position += 3) {
