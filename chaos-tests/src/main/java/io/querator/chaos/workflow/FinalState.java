@@ -16,6 +16,7 @@ import java.util.List;
 /// Reads what the queues of the workflows contain at the end of a run.
 record FinalState(QueratorClient client, Topic topic) {
   private static final Duration POLL_PAUSE = Duration.ofMillis(500);
+  private static final Duration MOVE_TIMEOUT = Duration.ofSeconds(30);
   private static final int PAGE = 1_000;
 
   /// Waits until no work is left twice in a row. Work that is left after `timeout` is for the
@@ -40,8 +41,8 @@ record FinalState(QueratorClient client, Topic topic) {
     }
   }
 
-  WorkflowRest of(String queue) {
-    List<QueuePartitionStats> partitions = partitions(queue);
+  WorkflowRest of(String queue) throws InterruptedException {
+    List<QueuePartitionStats> partitions = servingPartitions(queue);
     return new WorkflowRest(
         queue,
         partitions.stream().mapToInt(FinalState::unfinished).sum(),
@@ -49,6 +50,19 @@ record FinalState(QueratorClient client, Topic topic) {
         partitions.stream().mapToInt(QueuePartitionStats::getKept).sum(),
         kept(queue),
         queue.equals(WorkflowQueues.EVENTS) ? topic.subscriptions() : List.of());
+  }
+
+  /// A partition has no counts while it moves to another node, which can happen at any time.
+  private List<QueuePartitionStats> servingPartitions(String queue) throws InterruptedException {
+    long deadline = System.nanoTime() + MOVE_TIMEOUT.toNanos();
+    while (true) {
+      List<QueuePartitionStats> partitions = partitions(queue);
+      if (partitions.stream().allMatch(one -> one.getFailures() == 0)
+          || System.nanoTime() > deadline) {
+        return partitions;
+      }
+      Thread.sleep(POLL_PAUSE); // The nodes send no notification when a move has ended.
+    }
   }
 
   private static int unfinished(QueuePartitionStats partition) {

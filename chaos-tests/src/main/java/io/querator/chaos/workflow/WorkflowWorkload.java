@@ -160,7 +160,9 @@ public final class WorkflowWorkload implements AutoCloseable {
     lateWorkers.finish(Duration.ZERO);
     attempts.finish(DRAIN_TIMEOUT);
     started.forEach(calls::askOnce);
-    WorkflowQueues.ALL.forEach(queue -> history.add(state.of(queue)));
+    for (String queue : WorkflowQueues.ALL) {
+      history.add(state.of(queue));
+    }
   }
 
   @Override
