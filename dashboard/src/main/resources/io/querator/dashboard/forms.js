@@ -197,7 +197,7 @@ export function resume(queue) {
   const request = { queue_name: queue };
   ask({
     title: `Resume ${queue}?`,
-    body: () => html`<p class="all">Consumers get items again, even if a worker has asked for a hold, and new items are accepted.</p>`,
+    body: () => html`<p class="all">Consumers get items again, even during a hold, and new items are accepted.</p>`,
     button: () => 'Resume',
     request: () => ['queue.resume', request],
     run: async () => {

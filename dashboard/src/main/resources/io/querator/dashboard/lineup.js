@@ -63,7 +63,7 @@ const group = queue => one => html`<tr>
   <td class="row" data-l="Waits for"><a class="mono" href=${link(['item', queue, one.id])}>${one.id}</a></td>
   <td class="row"><span class="cut">${one.is_leased
     ? html`<span class="tag leased">leased by</span> <bdi>${one.client_id || 'an import'}</bdi>`
-    : html`<span class="tag scheduled">${one.status ? stateName(one.status) : one.keeps_failing ? ((one.attempt ?? 0) > 1 ? 'keeps failing' : 'is given back') : 'waiting for a retry'}</span>`}</span></td>
+    : html`<span class="tag scheduled">${one.status ? stateName(one.status) : one.keeps_failing ? 'keeps failing or is given back' : 'waiting for a retry'}</span>`}</span></td>
   <td class="n" data-l="Ends in">${span(one.seconds ?? 0)}</td>
   <td class="n" data-l="Attempt">${one.attempt ?? 0}</td>
   <td class="n half" data-l="Behind it">${tally(one.behind, one.at_least)}</td>

@@ -122,6 +122,7 @@ const facts = info => html`<section class="part" aria-labelledby="facts">
 function actions({ line, info, reasons: why }) {
   const queue = line.queue_name;
   const isHeld = why.some(reason => reason.code === 'deliveries_held');
+  const hidden = line.paused ? 'queue.pause' : !isHeld && 'queue.resume';
   /** @type {[string, string, string, () => void][]} the call, class, label */
   const all = [
     ['queues.update', '', 'Settings…', () => forms.settings(info)],
@@ -131,11 +132,9 @@ function actions({ line, info, reasons: why }) {
     ['queues.delete', 'harm', 'Delete…', () => forms.remove(line)],
     ['queue.produce', 'first', 'Produce an item…', () => forms.produce(queue)],
   ];
-  /** @type {Record<string, boolean>} */
-  const isHidden = { 'queue.pause': Boolean(line.paused), 'queue.resume': !line.paused && !isHeld };
   return html`<div class="buttons"><a class="button" href=${link(['queue', queue, info.topic ? 'kept' : 'items'])}>Items</a>
     ${info.push ? html`<a class="button" href=${link(['queue', queue, 'deliveries'])}>Deliveries</a>` : nothing}
-    ${all.filter(([name]) => !isHidden[name] && may(name, info)).map(([, style, label, act]) => html`<button class="button ${style}" @click=${act}>${label}</button>`)}</div>`;
+    ${all.filter(([name]) => name !== hidden && may(name, info)).map(([, style, label, act]) => html`<button class="button ${style}" @click=${act}>${label}</button>`)}</div>`;
 }
 
 /** How far charts go back. @type {Record<string, {label: string, seconds: number, history: string}>} */

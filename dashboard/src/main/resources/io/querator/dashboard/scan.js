@@ -68,7 +68,7 @@ export class Scan {
     this.outcome = search.outcome;
   }
 
-  /** The node compares the cause, but it finds kinds by a part of them. An older node cannot select an outcome. @param {FoundItem[]} items */
+  /** The node compares the cause, but it finds kinds by a part of them. @param {FoundItem[]} items */
   ofGroup(items) {
     return items.filter(one => (this.group?.kind === undefined || (one.item.kind ?? '') === this.group.kind) && (!this.outcome || stateOf(one) === this.outcome));
   }
@@ -81,16 +81,6 @@ export class Scan {
       // During an upgrade from 0.5.0, lists show the sizes of payloads.
       if (this.search.preview && problem instanceof Refusal && problem.details.reason === 'too-old') {
         this.search.preview = undefined;
-        return this.#page(signal);
-      }
-      // During an upgrade from 0.3.0, the items that wait for parts stay in the other lists.
-      if (this.search.exclusive && problem instanceof Refusal && problem.details.reason === 'too-old') {
-        this.search.exclusive = undefined;
-        return this.#page(signal);
-      }
-      // During an upgrade from 0.4.0, a tenant's items are listed oldest first, and `ofGroup` selects the outcome.
-      if ((this.search.paged || this.search.outcome) && !this.#from && problem instanceof Refusal && problem.details.reason === 'too-old') {
-        Object.assign(this.search, { paged: undefined, outcome: undefined, sort: this.search.paged ? '' : this.search.sort });
         return this.#page(signal);
       }
       throw problem;
