@@ -308,6 +308,7 @@ class ContractIT {
           "http method '<M>' not allowed; only POST",
           "Accept header '<v>' is invalid format or unrecognized content type, only [application/json,application/protobuf] are supported by this method",
           "no such method; <path>",
+          "the lease ran out before it could be delivered; try again, and use a longer lease_timeout if this recurs",
           "queue has changed; read '<n>' again, and repeat your change",
           "headers is invalid; 'push-url' must be below <url or prefixes>",
           "headers is invalid; 'push-keys' must be one or two labels of 1 to 32 characters of a-z and 0-9, such as '2 1'",

@@ -123,4 +123,19 @@ public final class ExactLeasesIT {
 
     assertNoItems(queue);
   }
+
+  @Test
+  void refusesALeaseThatIsShorterThanACommitAndCountsNoAttempt() {
+    TestQueue queue = server.queue(info -> info.setLeaseTimeout("1us"));
+    queue.produce("item");
+
+    var refusal = api.refused(Call.QUEUE_LEASE, queue.leaseRequest(1, "1m"));
+
+    assertThat(refusal.getCode()).isEqualTo(454);
+    assertThat(refusal.getMessage())
+        .isEqualTo(
+            "the lease ran out before it could be delivered; try again, and use a longer lease_timeout if this recurs");
+    var again = api.all(Call.QUEUE_LEASE, queue.leaseRequest(1, "1m").setLeaseTimeout("1m"));
+    assertThat(again.getItems(0).getAttempts()).isOne();
+  }
 }
