@@ -15,8 +15,7 @@ import java.util.function.UnaryOperator;
 /// Changes a queue on the basis of its current settings, without undoing a concurrent change.
 ///
 /// Each write names the `updated_at` that was read. If the queue has changed since, the node
-/// refuses the write, and the edit starts again. A cluster with a node older than 0.7.0 cannot
-/// check that, so it gets the write without the condition.
+/// refuses the write, and the edit starts again.
 public record QueueEdits(QueratorClient client) {
   /// The node that answers the next read may not have heard of the other change yet.
   private static final Duration PAUSE = Duration.ofMillis(20);
@@ -34,12 +33,7 @@ public record QueueEdits(QueratorClient client) {
     return repeated(() -> {
       QueueInfo before = QueueList.info(client, name);
       QueueInfo after = change.apply(before);
-      try {
-        write.accept(after.toBuilder().setIfUpdatedAt(before.getUpdatedAt()).build());
-      } catch (QueratorException e) {
-        rethrowUnless(RefusalCode.TOO_OLD, e);
-        write.accept(after);
-      }
+      write.accept(after.toBuilder().setIfUpdatedAt(before.getUpdatedAt()).build());
       return new Edit(before, after);
     });
   }
@@ -63,13 +57,8 @@ public record QueueEdits(QueratorClient client) {
           before = QueueList.info(client, queue.getQueueName());
         }
       }
-      QueuesPutRequest put = options.apply(queue.toBuilder().setFlow(before.getFlow())).build();
-      try {
-        return client.putQueue(put.toBuilder().setIfUpdatedAt(before.getUpdatedAt()).build());
-      } catch (QueratorException e) {
-        rethrowUnless(RefusalCode.TOO_OLD, e);
-        return client.putQueue(put);
-      }
+      QueuesPutRequest.Builder put = options.apply(queue.toBuilder().setFlow(before.getFlow()));
+      return client.putQueue(put.setIfUpdatedAt(before.getUpdatedAt()).build());
     });
   }
 
@@ -88,7 +77,7 @@ public record QueueEdits(QueratorClient client) {
     }
   }
 
-  static void rethrowUnless(RefusalCode expected, QueratorException e) {
+  private static void rethrowUnless(RefusalCode expected, QueratorException e) {
     if (!e.is(expected)) {
       throw e;
     }

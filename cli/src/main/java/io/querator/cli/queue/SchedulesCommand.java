@@ -11,8 +11,6 @@ import io.querator.cli.shell.Listing;
 import io.querator.cli.shell.Shell;
 import io.querator.cli.shell.Words;
 import io.querator.cli.text.UsageException;
-import io.querator.client.QueratorException;
-import io.querator.client.RefusalCode;
 import io.querator.client.message.Schedule;
 import io.querator.client.message.ScheduleRequest;
 import io.querator.client.message.SchedulesListRequest;
@@ -124,15 +122,8 @@ public final class SchedulesCommand extends NodeCommand {
             Json.of(schedule).put("dry_run", dryRun));
   }
 
-  /// With a node older than 0.7.0, the whole schedule has to be written back.
   private void setPaused(String queue, String name, boolean paused) {
-    Schedule.Builder schedule = find(queue, name).toBuilder().setPaused(paused);
-    try {
-      store(schedule.setOnlyPaused(true));
-    } catch (QueratorException e) {
-      QueueEdits.rethrowUnless(RefusalCode.TOO_OLD, e);
-      store(schedule.clearOnlyPaused());
-    }
+    store(find(queue, name).toBuilder().setPaused(paused).setOnlyPaused(true));
   }
 
   private void store(Schedule.Builder schedule) {
