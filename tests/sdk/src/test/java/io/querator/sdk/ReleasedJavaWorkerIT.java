@@ -11,7 +11,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Order;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 
@@ -32,30 +31,12 @@ final class ReleasedJavaWorkerIT {
   };
 
   @Test
-  void sharesWorkflowsWithBothModesOf080(Nodes nodes) throws Exception {
-    sharesWorkflowsWith(nodes, "0.8.0", STRICT);
-  }
-
-  @Tag("long")
-  @Test
-  void sharesWorkflowsWithBothModesOf060(Nodes nodes) throws Exception {
-    sharesWorkflowsWith(nodes, "0.6.0", STRICT);
-  }
-
-  @Tag("long")
-  @Test
-  void sharesWorkflowsBetween050AndTheStrictnessOf06(Nodes nodes) throws Exception {
-    sharesWorkflowsWith(nodes, "0.5.0");
-  }
-
-  /// @param options for the second released worker. The first has an earlier mode
-  private static void sharesWorkflowsWith(Nodes nodes, String version, String... options)
-      throws Exception {
+  void sharesWorkflowsWithBothModesOfTheLastRelease(Nodes nodes) throws Exception {
     TestQueue queue = nodes.queue(Duration.ofHours(1), 1).keeping(3);
     Submitted upgraded = queue.submit(Job.scripted("upgraded", SAGA));
     Submitted caught = queue.submit(Job.scripted("caught", "fallback:card:bank", "wait:go"));
     List<String> steps = new ArrayList<>();
-    try (Driver old = releasedWorker(queue, version)) {
+    try (Driver old = releasedWorker(queue)) {
       awaitGo(upgraded);
       awaitGo(caught);
       old.stop();
@@ -71,7 +52,7 @@ final class ReleasedJavaWorkerIT {
       finish(caught);
       awaitGo(downgraded);
       awaitGo(limited);
-      try (Driver old = releasedWorker(queue, version, options)) {
+      try (Driver old = releasedWorker(queue, STRICT)) {
         IntStream.range(0, 4)
             .mapToObj(n -> queue.submit(Job.scripted("shared" + n, SAGA)))
             .toList()
@@ -92,46 +73,6 @@ final class ReleasedJavaWorkerIT {
         .doesNotHaveDuplicates();
   }
 
-  @Tag("long")
-  @Test
-  void finishesTheWorkflowsThatTheOtherVersionHasBegun(Nodes nodes) throws Exception {
-    TestQueue queue = nodes.queue(Duration.ofHours(1), 1).keeping(3);
-    List<String> steps = new ArrayList<>();
-    Submitted upgraded = queue.submit(Job.scripted("upgraded", SAGA));
-    try (Driver old = releasedWorker(queue, "0.4.0")) {
-      awaitGo(upgraded);
-      old.stop();
-      steps.addAll(old.after("ran"));
-    }
-
-    Submitted downgraded = queue.submit(Job.scripted("downgraded", SAGA));
-    Submitted fallback = queue.submit(Job.scripted("fallback", "fallback:card:bank", "wait:go"));
-    try (Driver current = queue.with(Sdk.JAVA).worker(1)) {
-      finish(upgraded);
-      awaitGo(downgraded);
-      awaitGo(fallback);
-      try (Driver old = releasedWorker(queue, "0.4.0")) {
-        IntStream.range(0, 4)
-            .mapToObj(n -> queue.submit(Job.scripted("shared" + n, SAGA)))
-            .toList()
-            .forEach(ReleasedJavaWorkerIT::finish);
-        current.stop();
-        finish(downgraded);
-        finish(fallback);
-
-        steps.addAll(current.after("ran"));
-        steps.addAll(old.after("ran"));
-        // The released worker ignores the stored error, and does not take it for the step's value.
-        assertThat(old.after("ran fallback")).containsExactly("card");
-      }
-    }
-
-    assertThat(steps)
-        .filteredOn(step -> !step.startsWith("fallback"))
-        .hasSize(6 * 3)
-        .doesNotHaveDuplicates();
-  }
-
   private static void awaitGo(Submitted job) {
     Patience.await().until(job.handle()::awaitedSignals, names -> names.contains("go"));
   }
@@ -142,9 +83,8 @@ final class ReleasedJavaWorkerIT {
   }
 
   /// Starts the driver with the client of a release in place of today's.
-  private static Driver releasedWorker(TestQueue queue, String version, String... options)
-      throws Exception {
-    Path client = ReleasedJar.client(ReleasedJar.of(Path.of("../.."), version).orElseThrow());
+  private static Driver releasedWorker(TestQueue queue, String... options) throws Exception {
+    Path client = ReleasedJar.client(ReleasedJar.of(Path.of("../.."), "0.8.0").orElseThrow());
     assertThat(client).exists();
     List<String> command = new ArrayList<>(Sdk.JAVA.driver());
     command.set(command.indexOf("-cp") + 1, client + File.pathSeparator + Sdk.classPath());

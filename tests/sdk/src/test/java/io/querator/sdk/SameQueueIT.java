@@ -5,27 +5,22 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.querator.client.QueratorClient;
 import io.querator.client.message.QueueInfo;
 import io.querator.client.message.QueuesInfoRequest;
-import io.querator.client.message.QueuesPutRequest;
 import io.querator.client.work.LocalNode;
 import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
-import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
-import org.junit.jupiter.api.Tag;
-import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
-/// Given only a name, the command line and each SDK create the same queue as a plain HTTP request,
-/// also on a node of version 0.2.0. `DashboardIT` checks the dashboard's form.
+/// Given only a name, the command line and each SDK create the same queue as a plain HTTP request.
+/// `DashboardIT` checks the dashboard's form.
 final class SameQueueIT {
 
   private enum Way {
@@ -39,7 +34,6 @@ final class SameQueueIT {
   @TempDir private static Path directory;
   private static String command;
   @AutoClose private static LocalNode node;
-  @AutoClose private static @Nullable LocalNode released;
 
   @BeforeAll
   static void declareOverHttp() throws Exception {
@@ -106,49 +100,5 @@ final class SameQueueIT {
     declare(way, node.uri(), way.name());
 
     assertThat(settings(node.uri(), way.name())).isEqualTo(settings(node.uri(), "http"));
-  }
-
-  @ParameterizedTest
-  @EnumSource
-  @Tag("long")
-  void createsTheSameQueueOnAReleasedNode(Way way) throws Exception {
-    declare(way, released(), "old-" + way);
-
-    assertThat(settings(released(), "old-" + way)).isEqualTo(settings(node.uri(), "http"));
-  }
-
-  @Test
-  @Tag("long")
-  void appliesChangesOnAReleasedNode() throws Exception {
-    try (QueratorClient client = QueratorClient.to(released())) {
-      QueuesPutRequest.Builder queue = QueuesPutRequest.newBuilder().setQueueName("changed");
-      client.putQueue(queue.clone().setMaxAttempts(3).setLeaseTimeout("5s").build());
-
-      assertThat(client.putQueue(queue.build()).getResult()).isEqualTo("unchanged");
-      client.putQueue(queue.clone().setMaxAttempts(10).build());
-      assertThat(client.putQueue(queue.setLeaseTimeout("1m").build()).getResult())
-          .isEqualTo("updated");
-    }
-    assertThat(settings(released(), "changed")).isEqualTo(settings(node.uri(), "http"));
-  }
-
-  private static synchronized URI released() throws Exception {
-    if (released == null) {
-      Path program = directory.resolve("released");
-      Script.run(
-          "released-jar",
-          Map.of("JAR", directory.resolve("jar").toString()),
-          "sh",
-          "-ec",
-          "../../bin/released-jar 0.2.0 > \"$JAR\"");
-      String jar = Files.readAllLines(directory.resolve("jar")).getLast();
-      Files.writeString(
-          program,
-          "#!/bin/sh\nexec '%s' -jar '%s' \"$@\"\n"
-              .formatted(String.join("' '", Nodes.java()), jar));
-      assertThat(program.toFile().setExecutable(true)).isTrue();
-      released = LocalNode.start(program.toString());
-    }
-    return released.uri();
   }
 }

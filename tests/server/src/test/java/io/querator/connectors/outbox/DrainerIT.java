@@ -1,31 +1,23 @@
 package io.querator.connectors.outbox;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.tuple;
 import static org.awaitility.Awaitility.await;
 
-import io.querator.access.AccessData;
-import io.querator.api.outbox.OutboxCalls;
 import io.querator.api.outbox.OutboxTargets;
 import io.querator.api.outbox.OutboxTargets.Delivery;
 import io.querator.api.outbox.OutboxTargets.Route;
-import io.querator.api.quota.Quotas;
-import io.querator.client.message.Outbox;
 import io.querator.client.message.QueueProduceItem;
-import io.querator.cluster.Release;
 import io.querator.queue.budget.MemoryPool;
 import io.querator.service.ServedQueue;
 import io.querator.service.TestService;
 import io.querator.service.routing.PartitionSlot;
 import io.querator.storage.Parallel;
-import io.querator.storage.memory.MemoryAccessLog;
 import io.querator.storage.outbox.OutboxName;
 import io.querator.storage.outbox.OutboxState;
 import io.querator.storage.outbox.OutboxTable;
 import io.querator.storage.state.BatchId;
 import java.time.Duration;
 import java.time.Instant;
-import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
@@ -326,28 +318,5 @@ final class DrainerIT {
     drain(drainer(node.calls), 0);
 
     assertThat(node.take(node.service.find(deleted.name()), 1)).containsExactly("again");
-  }
-
-  @Test
-  void drainsNothingWhileANodeIsTooOld() {
-    AccessData access = new AccessData(new MemoryAccessLog(), List::of, InstantSource.system());
-    OutboxSource source =
-        new OutboxSource(
-            OutboxNode.rules(NAME), OutboxName.parse("t"), Duration.ofSeconds(1), () -> table);
-    try (TestService old = new TestService(Release.V0_2).started();
-        Quotas quotas = new Quotas(access, old.node.queues(), old.node.clock(), Map::of);
-        Outboxes outboxes =
-            new Outboxes(
-                List.of(source),
-                new OutboxCalls(old.node, quotas),
-                new MemoryPool("requests", 64 << 20),
-                old.node.clock())) {
-      await()
-          .untilAsserted(() ->
-              assertThat(outboxes.statuses())
-                  .extracting(Outbox::getNode, Outbox::getError)
-                  .containsExactly(
-                      tuple("", "outboxes cannot be used; a node of the cluster is too old")));
-    }
   }
 }

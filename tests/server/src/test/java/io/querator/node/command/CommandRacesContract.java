@@ -24,8 +24,8 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/// Commands whose queues change between two of their calls, or while their question is open. This
-/// must also hold on nodes of version 0.6.0. Each test has its own namespace.
+/// Commands whose queues change between two of their calls, or while their question is open. Each
+/// test has its own namespace.
 abstract class CommandRacesContract {
   private static final Supplier<String> YES = () -> "y";
 

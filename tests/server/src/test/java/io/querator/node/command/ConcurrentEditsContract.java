@@ -9,8 +9,8 @@ import java.io.IOException;
 import java.nio.file.Path;
 import org.junit.jupiter.api.Test;
 
-/// Adds the races that only nodes from version 0.7.0 on can settle: two commands change one
-/// definition, and the second one writes between the read and the write of the first.
+/// Adds the races in which two commands change one definition, and the second one writes between
+/// the read and the write of the first.
 abstract class ConcurrentEditsContract extends CommandRacesContract {
   ConcurrentEditsContract(TestNodes nodes, Path home) throws IOException {
     super(nodes, home);

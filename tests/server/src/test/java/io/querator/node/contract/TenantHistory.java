@@ -11,8 +11,7 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.function.UnaryOperator;
 
-/// A queue with three partitions, in which the jobs of several tenants have ended in turn. It is
-/// filled with the calls of version 0.3.0.
+/// A queue with three partitions, in which the jobs of several tenants have ended in turn.
 public final class TenantHistory {
   private static final List<String> TENANTS = List.of("acme", "", "globex", "initech");
   private static final int ROUNDS = 6;
@@ -42,7 +41,7 @@ public final class TenantHistory {
     ended.addFirst(reference);
   }
 
-  /// Ends one more job, and checks the lists. All nodes must run this build.
+  /// Ends one more job, and checks the lists.
   public void check(ChainCalls calls) {
     end(calls, "acme", "completed");
     assertThat(list(calls, search -> search.setTenant("acme"))).isEqualTo(endedAs("acme/"));

@@ -124,14 +124,6 @@ class SeveralNodesIT {
   }
 
   @Nested
-  @Tag("long")
-  class Versions extends SeveralNodesVersions {
-    Versions() {
-      super(SeveralNodesIT.cluster);
-    }
-  }
-
-  @Nested
   class Queues extends SeveralNodesQueues {
     Queues() {
       super(SeveralNodesIT.cluster);

@@ -84,7 +84,7 @@ final class DashboardLoadIT {
     edit(page -> {
       finding(page.putArray("findings"), "node_overloaded", "b", "Node b uses 97% of its CPU.");
       if (page.has("nodes")) {
-        ((ObjectNode) page.at("/nodes/0")).remove("load"); // As a node of 0.6.0.
+        ((ObjectNode) page.at("/nodes/0")).remove("load"); // It has not reported yet.
         ((ObjectNode) page.at("/nodes/1/load")).put("use", 0.97).put("processors", 0.25);
       }
     });

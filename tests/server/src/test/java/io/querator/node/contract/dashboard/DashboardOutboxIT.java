@@ -2,7 +2,6 @@ package io.querator.node.contract.dashboard;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.microsoft.playwright.Route;
 import io.querator.node.contract.Browser;
 import io.querator.node.contract.DashboardTab;
 import io.querator.node.contract.TestServer;
@@ -54,18 +53,6 @@ class DashboardOutboxIT {
       tab.open("#/queue/receipts");
       tab.awaitText("priority is invalid");
       assertThat(tab.takeProblems()).isEmpty();
-
-      // This is how a node of version 0.2.0 responds.
-      tab.page()
-          .route(
-              "**/v1/outboxes.list",
-              route ->
-                  route.fulfill(
-                      new Route.FulfillOptions()
-                          .setStatus(501)
-                          .setBody("{\"message\": \"no such method\"}")));
-      tab.open("#/cluster");
-      tab.awaitText("Partitions by storage and node");
     }
   }
 }

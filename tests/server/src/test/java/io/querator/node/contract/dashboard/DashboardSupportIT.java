@@ -5,7 +5,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import com.microsoft.playwright.Page;
-import com.microsoft.playwright.Route;
 import io.querator.client.ClientSettings;
 import io.querator.client.QueratorClient;
 import io.querator.client.message.Schedule;
@@ -99,23 +98,6 @@ class DashboardSupportIT extends DashboardWorkflows {
     tab.assertFits("payloads in a list");
     search("payload:\"the end\"");
     tab.awaitText("2 items found.");
-  }
-
-  @Test
-  void showsPayloadSizesWhileAnOlderNodeRefusesPreviews() {
-    String queue = calls.queue();
-    calls.produce(queue, "four");
-    String refusal =
-        "{\"message\": \"preview cannot be used\", \"details\": {\"reason\": \"too-old\"}}";
-    page.route(
-        "**/items.search",
-        route -> route.fulfill(new Route.FulfillOptions().setStatus(400).setBody(refusal)),
-        new Page.RouteOptions().setTimes(1));
-
-    tab.open("#/queue/" + queue + "/waiting");
-
-    assertThat(tab.text("tbody")).contains("4 bytes");
-    assertThat(tab.takeProblems()).hasSize(1);
   }
 
   @Test

@@ -1,26 +1,21 @@
 package io.querator.node.contract.workflow;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.awaitility.Awaitility.await;
 
-import io.querator.client.Call;
 import io.querator.client.message.QueueItem;
-import io.querator.client.message.QueueWaitRequest;
-import io.querator.cluster.Release;
 import io.querator.node.contract.ChainCalls;
 import io.querator.node.contract.JobNodes;
 import io.querator.node.contract.LookupQueue;
 import io.querator.node.contract.TestCluster;
 import io.querator.node.contract.TestQueue;
 import java.io.IOException;
-import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/// Origins and aliases on three nodes, with a failover and with a node of an older version.
+/// Origins and aliases on three nodes, with a failover.
 @Tag("long")
 class JobLookupClusterIT {
   @Test
@@ -45,21 +40,6 @@ class JobLookupClusterIT {
       calls.lease(queue.name(), 3).forEach(item -> calls.complete(item, item.item().getOrigin()));
       assertThat(ended).extracting(one -> one.join().getItem().getResult()).isEqualTo(ids);
 
-      cluster.startOfLevel("c", Release.V0_3.featureLevel());
-      await()
-          .atMost(Duration.ofMinutes(1))
-          .until(() ->
-              cluster.names().stream()
-                  .allMatch(node ->
-                      cluster
-                              .api(node)
-                              .send(
-                                  Call.QUEUE_WAIT,
-                                  QueueWaitRequest.newBuilder()
-                                      .setQueueName(queue.name())
-                                      .setAlias("job-0"))
-                              .status()
-                          == 400));
       assertThat(ids).allMatch(id -> queue.find(id).getState().equals("completed"));
       queue.delete(cluster.api("a"), ids);
       assertThat(ids).allMatch(id -> calls.state(queue.name(), id).getState().equals("gone"));
