@@ -47,7 +47,7 @@ final class OutboxListing {
   private static void printReasons(Outbox outbox, Output output) {
     String name = outbox.getName() + ": ";
     for (OutboxRefusedQueue queue : outbox.getRefusedQueuesList()) {
-      for (OutboxRefusal one : reasons(queue)) {
+      for (OutboxRefusal one : queue.getReasonsList()) {
         output.line(
             name + rows(one.getRows(), queue.getQueueName()) + " refused: " + one.getError());
       }
@@ -59,14 +59,6 @@ final class OutboxListing {
     if (outbox.getRefused() > 0) {
       output.line(name + "to list the refused rows, run " + outbox.getRefusedQuery());
     }
-  }
-
-  /// A node of version 0.3.0 reports only the latest error.
-  private static List<OutboxRefusal> reasons(OutboxRefusedQueue queue) {
-    return queue.getReasonsCount() > 0
-        ? queue.getReasonsList()
-        : List.of(
-            OutboxRefusal.newBuilder().setRows(queue.getRows()).setError(queue.getError()).build());
   }
 
   private static String rows(int rows, String queue) {

@@ -2,10 +2,8 @@ package io.querator.cli.apply;
 
 import com.google.protobuf.Message;
 import io.querator.cli.shell.CommandFailure;
-import io.querator.cli.shell.ExitStatus;
 import io.querator.client.Call;
 import io.querator.client.RefusalCode;
-import io.querator.client.ReplyCode;
 import io.querator.client.message.PlannedChange;
 import io.querator.client.message.PlannedPut;
 import io.querator.client.message.Push;
@@ -101,11 +99,6 @@ public final class Plan {
     try {
       return calls.call(Call.QUEUES_PLAN, request.build()).getChangesList();
     } catch (RefusedException e) {
-      if (e.reply.getCode() == ReplyCode.NOT_IMPLEMENTED.code()) {
-        throw new CommandFailure(
-            ExitStatus.FAILED,
-            "nothing was changed: only a node of version 0.4.0 or newer can check a file");
-      }
       Matcher put =
           Pattern.compile("puts\\[(\\d+)]").matcher(e.reply.getDetailsOrDefault("field", ""));
       throw e.failure(
@@ -188,7 +181,7 @@ public final class Plan {
       // After an interrupted put, a subscription is stored but some partitions may not use it yet.
       if (!changes.get(i).getResult().equals(UNCHANGED) || put.hasSubscription()) {
         try {
-          // A put has other warnings after a concurrent change, or if a 0.4.0 node made the plan.
+          // A put has other warnings after a concurrent change.
           put(put, queue).stream()
               .map(warning -> place(definition) + warning)
               .filter(warning -> !planned.contains(warning))

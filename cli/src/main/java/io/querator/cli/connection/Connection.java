@@ -154,6 +154,7 @@ public final class Connection {
     }
     if (json != null) {
       headers.put("Content-Type", "application/json");
+      // Previous release: its nodes hide fields without `fields=all`.
       headers.put("Accept", "application/json;fields=all");
     }
     return Request.to(

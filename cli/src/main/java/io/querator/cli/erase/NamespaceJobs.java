@@ -63,8 +63,7 @@ final class NamespaceJobs {
     this.output = output;
   }
 
-  /// Lists the queues, and checks that the cluster accepts the tenant's name. It also checks that
-  /// no node is older than 0.5.0, because such a node does not say which jobs have parts.
+  /// Lists the queues, and checks that the cluster accepts the tenant's name.
   static NamespaceJobs open(Connection connection, Output output, String namespace, String tenant) {
     NamespaceJobs jobs = new NamespaceJobs(connection, output, namespace);
     QueratorClient client = jobs.client;
@@ -77,11 +76,6 @@ final class NamespaceJobs {
     try {
       client.searchItems(request(jobs.names().getFirst(), "kept", tenant).setLimit(1).build());
     } catch (QueratorException e) {
-      if (e.is(RefusalCode.TOO_OLD)) {
-        throw new CommandFailure(
-            ExitStatus.FAILED,
-            "nothing was erased, because a node is older than 0.5.0; upgrade all nodes first");
-      }
       // Any other error concerns only this queue, and its search will report it.
       if (e.code() == HttpURLConnection.HTTP_BAD_REQUEST && !e.is(RefusalCode.NO_QUEUE)) {
         throw e;

@@ -7,7 +7,6 @@ import io.querator.cli.shell.Output;
 import io.querator.client.Call;
 import io.querator.client.QueratorClient;
 import io.querator.client.QueratorException;
-import io.querator.client.RefusalCode;
 import java.time.Duration;
 import java.util.function.Function;
 
@@ -15,8 +14,6 @@ import java.util.function.Function;
 /// calls without waiting, so that the jobs in the queue stay accessible. Used by one thread.
 public final class AliasCalls {
   private static final Duration PATIENCE = Duration.ofSeconds(10);
-  private static final String MISSED =
-      "a job with this alias that is still in an outbox will be missed";
 
   private final QueratorClient client;
   private final Output output;
@@ -36,18 +33,13 @@ public final class AliasCalls {
     try {
       return client.call(call, request.apply(true), patience);
     } catch (QueratorException e) {
-      if (e.is(RefusalCode.TOO_OLD)) {
-        // Scripts for 0.5.0 keep their exit statuses during a rolling upgrade.
-        output.note("warning: a node is older than 0.6.0, so " + MISSED);
-        return client.call(call, request.apply(false), timeout);
-      }
       if (CommandFailure.of(e).status() != ExitStatus.TRY_AGAIN) {
         throw e;
       }
     }
     hasSkippedOutbox = true;
     output.note(
-        "warning: an outbox or a node is not ready, so " + MISSED + "; see querator doctor");
+        "warning: an outbox or a node is not ready, so a job with this alias that is still in an outbox will be missed; see querator doctor");
     return client.call(call, request.apply(false), timeout);
   }
 

@@ -39,10 +39,9 @@ public final class GroupFilter {
     return requireNonNullElse(group, "");
   }
 
-  /// Items are also filtered here, because older nodes ignore the filter and list all items.
+  /// Narrows the results of a search, which unlike a list finds the group in every tenant.
   boolean matches(StorageItem item) {
-    return !isGiven()
-        || (item.getTenant().equals(tenant()) && (group == null || item.getGroup().equals(group)));
+    return !isGiven() || item.getTenant().equals(tenant());
   }
 
   /// Counts the matching items of a queue by reading them, up to `most`.
@@ -60,7 +59,7 @@ public final class GroupFilter {
           items +=
               cursor.next().stream()
                   .map(QueueItem::getItem)
-                  .filter(item -> matches(item) && (leased || !item.getIsLeased()))
+                  .filter(item -> leased || !item.getIsLeased())
                   .filter(seen::isFirst)
                   .count();
         }

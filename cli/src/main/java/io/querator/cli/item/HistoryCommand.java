@@ -10,8 +10,6 @@ import io.querator.cli.shell.Words;
 import io.querator.cli.text.NumberArgument;
 import io.querator.cli.text.UsageException;
 import io.querator.client.GoDuration;
-import io.querator.client.QueratorException;
-import io.querator.client.RefusalCode;
 import io.querator.client.message.FoundItem;
 import io.querator.client.message.StorageItem;
 import io.querator.client.message.StorageItemsSearchRequest;
@@ -119,6 +117,7 @@ public final class HistoryCommand extends NodeCommand {
         StorageItemsSearchRequest.newBuilder()
             .setQueueName(queue)
             .setState("kept")
+            .setOutcome(Objects.toString(state, ""))
             .setKind(kind)
             .setReference(reference)
             .setNewerThan(since == null ? "" : GoDuration.format(since))
@@ -127,15 +126,11 @@ public final class HistoryCommand extends NodeCommand {
       if (tenant.isEmpty()) {
         throw new UsageException("--tenant is empty; give the name of a tenant");
       }
-      search
-          .setTenant(tenant)
-          .setSort("newest")
-          .setPaged(true)
-          .setOutcome(Objects.toString(state, ""));
+      search.setTenant(tenant).setSort("newest").setPaged(true);
     }
     boolean more;
     do {
-      StorageItemsSearchResponse page = page(search);
+      StorageItemsSearchResponse page = client().searchItems(search.build());
       long room = most - listing.rows();
       List<StorageItem> items =
           page.getItemsList().stream().map(FoundItem::getItem).filter(this::matches).toList();
@@ -150,23 +145,8 @@ public final class HistoryCommand extends NodeCommand {
     return ExitStatus.OK;
   }
 
-  /// Older nodes find the same items, but only by reading all of them in their stored order.
-  private StorageItemsSearchResponse page(StorageItemsSearchRequest.Builder search) {
-    try {
-      return client().searchItems(search.build());
-    } catch (QueratorException e) {
-      if (!search.getPaged() || !search.getFrom().isEmpty() || !e.is(RefusalCode.TOO_OLD)) {
-        throw e;
-      }
-    }
-    output()
-        .note("a node is older than 0.5.0, so this is slower, and lists the oldest items first");
-    return client().searchItems(search.clearSort().clearPaged().clearOutcome().build());
-  }
-
   private boolean matches(StorageItem item) {
-    return (state == null || state == state(item))
-        && (alias == null || alias.equals(item.getAlias()));
+    return alias == null || alias.equals(item.getAlias());
   }
 
   private static State state(StorageItem item) {

@@ -12,7 +12,7 @@ import java.util.List;
 final class ItemColumns {
   private ItemColumns() {}
 
-  /// A table shows the phase. Tab-separated output has the older state, which scripts rely on.
+  /// A table shows the phase. Tab-separated output has the coarser state, which scripts rely on.
   ///
   /// @param showsJoins whether that state can be `waiting_for_parts`, in place of `scheduled` or
   ///   `waiting`
@@ -29,12 +29,10 @@ final class ItemColumns {
         Column.text("ERROR", found -> Words.firstLine(found.getItem().getError())));
   }
 
-  /// A node before 0.5.0 sends no phase. With `--state dead`, the phase in the dead-letter queue
-  /// would be misleading.
+  /// With `--state dead`, the phase in the dead-letter queue would be misleading.
   private static String phase(QueueItem found) {
-    String phase = found.getItem().getPhase();
     boolean isDeadLetter = found.getState().equals("dead") && !found.getItem().hasEndedAt();
-    return phase.isEmpty() || isDeadLetter ? state(found, true) : phase;
+    return isDeadLetter ? state(found, true) : found.getItem().getPhase();
   }
 
   private static String state(QueueItem found, boolean showsJoins) {

@@ -120,6 +120,7 @@ final class ItemSelection {
         Comparator.comparingInt(StorageItem::getAttempts).reversed();
     listing.add(
         found.stream()
+            .filter(filter::matches)
             .sorted(mostFirst)
             .flatMap(
                 item -> lookup.find(item.getId()).or(() -> lookup.find(item.getOrigin())).stream())
@@ -187,9 +188,7 @@ final class ItemSelection {
   }
 
   private boolean isExported(QueueItem found) {
-    // A node before 0.5.0 sends no phase, and one before 0.4.0 has no status either.
-    StorageItem item = found.getItem();
-    String phase = item.getPhase().isEmpty() ? item.getStatus() : item.getPhase();
+    String phase = found.getItem().getPhase();
     return matches(found)
         && (state == State.CANCELLING || JobPhase.named(phase).map(JobRules::export).orElse(true));
   }
@@ -228,16 +227,6 @@ final class ItemSelection {
 
   private List<ItemCursor> cursors(QueratorClient client) {
     QueueInfo source = QueueList.info(client, queue);
-    if (state == State.WAITING_FOR_PARTS) {
-      // An older node does not mark such items, so the list would be empty. It refuses this search.
-      var _ =
-          client.searchItems(
-              StorageItemsSearchRequest.newBuilder()
-                  .setQueueName(queue)
-                  .setExclusive(true)
-                  .setLimit(1)
-                  .build());
-    }
     if (state == State.DEAD) {
       if (source.getDeadQueue().isEmpty()) {
         throw new CommandFailure(
@@ -263,13 +252,7 @@ final class ItemSelection {
   /// An item of a group waits for its retry among the queued items.
   private boolean hasRetryingGroups(QueratorClient client) {
     QueueOverview counts = QueueList.explained(client, queue).getFigures();
-    return counts.getRetrying() > counts.getScheduled() - QueueList.delayed(counts);
-  }
-
-  private static boolean isDelayed(StorageItem item) {
-    return item.getPhase().isEmpty()
-        ? item.hasEnqueueAt() && !item.hasRetryAt() && item.getStatus().isEmpty()
-        : item.getPhase().equals(JobPhase.DELAYED.text());
+    return counts.getRetrying() > counts.getScheduled() - counts.getDelayed();
   }
 
   private boolean matches(QueueItem found) {
@@ -280,10 +263,9 @@ final class ItemSelection {
             : state == null
                 || state.toString().equals(found.getState())
                 || state.toString().equals(item.getStatus())
-                || (state == State.DELAYED && isDelayed(item))
+                || (state == State.DELAYED && item.getPhase().equals(JobPhase.DELAYED.text()))
                 || (state == State.RETRYING && item.hasRetryAt());
     return inState
-        && filter.matches(item)
         && errors.matches(item.getError())
         && (alias == null || alias.equals(item.getAlias()))
         && (kind == null || kind.equals(item.getKind()))

@@ -8,8 +8,6 @@ import io.querator.cli.shell.Shell;
 import io.querator.cli.shell.Words;
 import io.querator.cli.text.UsageException;
 import io.querator.client.Limits;
-import io.querator.client.QueratorException;
-import io.querator.client.RefusalCode;
 import io.querator.client.message.FoundItem;
 import io.querator.client.message.QueueItem;
 import io.querator.client.message.StorageItemsRunRequest;
@@ -157,22 +155,10 @@ public final class RetryCommand extends NodeCommand {
                 .addAllIds(some.subList(from, Math.min(some.size(), from + BATCH)))
                 .setProtectJoins(mayJoin)
                 .build();
-        StorageItemsRunResponse answer = send(request);
+        StorageItemsRunResponse answer = client().runItems(request);
         skipped += answer.getSkippedCount();
         joins += answer.getWaitingForPartsCount();
       }
-    }
-  }
-
-  private StorageItemsRunResponse send(StorageItemsRunRequest request) {
-    try {
-      return client().runItems(request);
-    } catch (QueratorException e) {
-      if (!request.getProtectJoins() || !e.is(RefusalCode.TOO_OLD)) {
-        throw e;
-      }
-      // With a node before 0.5.0, only the joins that the lookup has seen are left alone.
-      return client().runItems(request.toBuilder().clearProtectJoins().build());
     }
   }
 }

@@ -12,7 +12,6 @@ import io.querator.cli.shell.Shell;
 import io.querator.cli.shell.Words;
 import io.querator.cli.text.UsageException;
 import io.querator.client.QueratorException;
-import io.querator.client.RefusalCode;
 import io.querator.client.message.QueuePart;
 import io.querator.client.message.QueuePartGroup;
 import io.querator.client.message.QueuePartsRequest;
@@ -173,9 +172,7 @@ public final class PartsCommand extends NodeCommand {
     try {
       parts = job.openParts(hidden).sorted(PROBLEMS_FIRST).toList();
     } catch (QueratorException e) {
-      if (!RefusalCode.TOO_OLD.text().equals(e.details().get(RefusalCode.DETAIL))) {
-        output().note("the open parts cannot be read: " + e.getMessage());
-      }
+      output().note("the open parts cannot be read: " + e.getMessage());
       return;
     }
     if (parts.isEmpty()) {

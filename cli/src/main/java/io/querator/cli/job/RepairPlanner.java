@@ -26,10 +26,6 @@ record RepairPlanner(QueratorClient client, String queue, QueueItem job) {
             .or(() -> deadLetter(lookup, id))
             .orElseThrow(
                 () -> new CommandFailure(ExitStatus.FAILED, lookup.queue() + " has no item " + id));
-    if (job.getStatus().isEmpty()) {
-      throw new CommandFailure(
-          ExitStatus.FAILED, "a node of the cluster is too old for repairs; use querator redrive");
-    }
     return new RepairPlanner(lookup.client(), lookup.queue(), job);
   }
 

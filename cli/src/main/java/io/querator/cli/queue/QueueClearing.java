@@ -21,9 +21,7 @@ record QueueClearing(QueratorClient client, String name, GroupFilter filter, boo
   void run(RemovalOptions removal, Output output) throws IOException {
     RemovalOptions.Agreement agreed = removal.agree(output, "remove", count(), this::count);
     ItemCount count = agreed.count();
-    // An older node ignores the filter and would clear all items. It counts 0 here.
-    boolean mayClearUncounted = agreed.isUnlimited() && !filter.isGiven();
-    if (!removal.isDryRun() && (count.items() > 0 || mayClearUncounted)) {
+    if (!removal.isDryRun() && (count.items() > 0 || agreed.isUnlimited())) {
       client.clear(
           QueueClearRequest.newBuilder()
               .setQueueName(name)

@@ -106,7 +106,7 @@ public final class QueueList {
         : ExclusiveCounts.newBuilder()
             .setWaiting(queue.getWaiting())
             .setLeased(queue.getLeased())
-            .setDelayed(delayed(queue))
+            .setDelayed(queue.getDelayed())
             .setRetrying(queue.getRetrying())
             .build();
   }
@@ -117,11 +117,6 @@ public final class QueueList {
         .filter(state -> state.count().applyAsInt(queue) > 0)
         .map(state -> state.count().applyAsInt(queue) + " " + state.label())
         .toList();
-  }
-
-  /// The scheduled items that are not retrying. Older nodes report only `scheduled`.
-  public static int delayed(QueueOverview queue) {
-    return queue.getRetrying() == 0 ? queue.getScheduled() : queue.getDelayed();
   }
 
   /// Returns all matching queues that the API key may see, sorted by name.

@@ -49,8 +49,7 @@ public final class StopSignals {
   }
 
   private static Logger log() {
-    // Released versions log under this name, and filters of logs may match it.
-    return LoggerFactory.getLogger("io.querator.cli.StopSignals");
+    return LoggerFactory.getLogger(StopSignals.class);
   }
 
   private static StopSignals install(StopSignals signals) {

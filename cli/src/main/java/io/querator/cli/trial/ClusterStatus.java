@@ -79,7 +79,7 @@ public final class ClusterStatus {
         .valueStream()
         .filter(node -> node.has("excluded"))
         .forEach(node -> parts.add(exclusion(node)));
-    // Older nodes do not list the seeds, and a healthy single seed has nothing to report.
+    // A healthy single seed has nothing to report.
     if (page.path("seeds").size() > 1 || !page.path("missing_seeds").isEmpty()) {
       parts.add(seeds());
     }
@@ -123,7 +123,7 @@ public final class ClusterStatus {
             excluded.path("failures").asInt() == 1 ? "recently" : "repeatedly");
   }
 
-  /// Nodes before 0.7.0 report no load.
+  /// Leaves out the nodes that have not reported their load.
   private String loads() {
     Table table = Table.ofWords("LOAD OF", "CPU", "CORES", "BUSIEST QUEUES");
     for (JsonNode node : page.path("nodes")) {

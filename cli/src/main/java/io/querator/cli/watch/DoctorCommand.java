@@ -13,8 +13,6 @@ import io.querator.cli.shell.Listing;
 import io.querator.cli.shell.Shell;
 import io.querator.cli.watch.Diagnosis.Finding;
 import io.querator.client.QueratorClient;
-import io.querator.client.QueratorException;
-import io.querator.client.ReplyCode;
 import io.querator.client.message.OutboxesListRequest;
 import io.querator.client.message.QueuesOverviewRequest;
 import io.querator.client.message.QueuesOverviewResponse;
@@ -130,16 +128,9 @@ public final class DoctorCommand extends NodeCommand {
   }
 
   private static List<Finding> outboxes(QueratorClient client) {
-    try {
-      return client.listOutboxes(OutboxesListRequest.getDefaultInstance()).getItemsList().stream()
-          .map(Diagnosis::ofOutbox)
-          .toList();
-    } catch (QueratorException e) {
-      if (e.code() == ReplyCode.NOT_IMPLEMENTED.code()) {
-        return List.of(); // Older versions have no outboxes.
-      }
-      throw e;
-    }
+    return client.listOutboxes(OutboxesListRequest.getDefaultInstance()).getItemsList().stream()
+        .map(Diagnosis::ofOutbox)
+        .toList();
   }
 
   /// Runs a check. If the check itself fails, that becomes a finding.

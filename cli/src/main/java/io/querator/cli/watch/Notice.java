@@ -1,6 +1,5 @@
 package io.querator.cli.watch;
 
-import io.querator.cli.queue.QueueList;
 import io.querator.cli.shell.Words;
 import io.querator.client.message.QueueOverview;
 import io.querator.client.message.QueuesOverviewResponse;
@@ -10,14 +9,14 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Set;
 
-/// A problem that needs attention. Nodes send the title and the advice since 0.6.0.
+/// A problem that needs attention. The node supplies its title and its advice.
 ///
 /// @param detail a line with the most frequent error or the command that says more, or empty
 record Notice(Severity severity, String title, String advice, String detail) {
   /// Takes the place of the dashboard's link to the queue.
   private static final String EXPLAIN = "For details, run `querator explain QUEUE`.";
 
-  /// The exit status of `check` depends on these codes, also with older nodes.
+  /// The exit status of `check` depends on these codes.
   private static final Set<String> CRITICAL =
       Set.of(
           "not_served",
@@ -89,16 +88,11 @@ record Notice(Severity severity, String title, String advice, String detail) {
               EXPLAIN;
           default -> "";
         };
-    String title = queue.getTitle();
     String advice = queue.getAdvice();
-    if (title.isEmpty()) {
-      title = queue.getQueueName() + ": " + QueueList.notices(queue);
-      advice = EXPLAIN;
-    }
     if (code.equals("paused") && !queue.getPaused().getNote().isEmpty()) {
       advice = "The note says: " + queue.getPaused().getNote();
     }
-    return new Notice(severityOf(code), title, advice, detail.equals(advice) ? "" : detail);
+    return new Notice(severityOf(code), queue.getTitle(), advice, detail);
   }
 
   /// Merges the reports of nodes that have the same problem.
@@ -107,13 +101,7 @@ record Notice(Severity severity, String title, String advice, String detail) {
   }
 
   private static Notice ofStorage(StorageNotice one) {
-    Severity severity = severityOf(one.getNotice());
-    return one.getTitle().isEmpty()
-        ? new Notice(
-            severity,
-            one.getStorage() + " has the notice '" + one.getNotice() + "'",
-            "The dashboard's page Cluster explains it.")
-        : new Notice(severity, one.getTitle(), one.getAdvice());
+    return new Notice(severityOf(one.getNotice()), one.getTitle(), one.getAdvice());
   }
 
   private static Severity severityOf(String code) {

@@ -36,8 +36,6 @@ final class NoticeTest {
           assertThat(QueueList.notices(queue)).isEqualTo(label.group(3));
           assertThat(notice.severity())
               .isEqualTo(label.group(2).equals("dead") ? Severity.CRITICAL : Severity.WARNING);
-          assertThat(notice.title()).as("from an older node").isEqualTo("mail: " + label.group(3));
-          assertThat(notice.advice()).contains("querator explain");
         });
   }
 
@@ -64,9 +62,6 @@ final class NoticeTest {
                           .addAllStorageNotices(List.of(told, told))
                           .build()))
               .containsExactly(new Notice(severity, "title", "advice"));
-          StorageNotice ofOlderNode = told.toBuilder().setStorage("main").clearTitle().build();
-          assertThat(Notice.ofStorages(List.of(ofOlderNode)).getFirst().title())
-              .contains("main", kind.group(1));
         });
   }
 
