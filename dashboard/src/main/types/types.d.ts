@@ -25,7 +25,7 @@ export interface Overview extends Required<api.QueuesOverviewResponse> {
 
 export type StorageNotice = With<api.StorageNotice, 'seconds'>;
 export type QueueInfo = With<api.QueueInfo, 'lease_timeout' | 'expire_timeout' | 'requested_partitions'>;
-export type StorageItem = With<api.StorageItem, 'id'>;
+export type StorageItem = With<api.StorageItem, 'id' | 'phase'>;
 export type QueueItem = api.QueueItem & { item: StorageItem };
 export type FoundItem = api.FoundItem & { item: StorageItem };
 export type Explained = With<api.QueueExplainResponse, 'figures'> & { info: QueueInfo; item?: QueueItem };

@@ -71,37 +71,14 @@ async function send(path, init) {
  * @param {object} request
  * @param {AbortSignal} [signal]
  */
-export const call = (name, request, signal) => post(name, request, 'application/json;fields=all', signal);
-
-/**
- * A call with a field that protects a concurrent change. While the cluster has a node that is too old for that field, the call is made without it.
- *
- * @param {string} name
- * @param {object} request
- * @param {object} guard
- */
-export async function guarded(name, request, guard) {
-  try {
-    return await call(name, { ...request, ...guard });
-  } catch (problem) {
-    // Behind a load balancer, the older node itself may answer that it does not know the field.
-    if (!isRefusal(problem, 'too-old') && !(problem instanceof Refusal && problem.code === 455)) {
-      throw problem;
-    }
-    return call(name, request);
-  }
+export function call(name, request, signal) {
+  // Previous release: its nodes hide fields and force every deletion of a queue without `fields=all`.
+  const headers = { 'Content-Type': 'application/json', Accept: 'application/json;fields=all' };
+  return send(`v1/${name}`, { method: 'POST', headers, body: JSON.stringify(request), signal });
 }
 
 /** @param {unknown} problem @param {string} reason */
 export const isRefusal = (problem, reason) => problem instanceof Refusal && problem.details.reason === reason;
-
-/** The same as `call`, but without `fields=all`. @param {string} name @param {object} request */
-export const published = (name, request) => post(name, request, 'application/json');
-
-/** @param {string} name @param {object} request @param {string} accept @param {AbortSignal} [signal] */
-function post(name, request, accept, signal) {
-  return send(`v1/${name}`, { method: 'POST', headers: { 'Content-Type': 'application/json', Accept: accept }, body: JSON.stringify(request), signal });
-}
 
 /**
  * A page that is got without a body, such as `cluster`. One that says that something is wrong is an answer, too.

@@ -1,7 +1,7 @@
 // @ts-check
 // Deletes items of a queue: those that were selected, or all that a search finds.
 import { html, nothing } from './lit-html.js';
-import { call, published } from './api.js';
+import { call } from './api.js';
 import { ask, isAsking, redraw } from './dialog.js';
 import { count, number } from './format.js';
 import { MANY, tally } from './forms.js';
@@ -24,10 +24,10 @@ export const partsWarning = items => html`
 const requests = (queue, items) =>
   [...Map.groupBy(items, one => one.partition ?? 0)].map(([partition, some]) => ({ queue_name: queue, partition, ids: some.map(one => one.item.id) }));
 
-/** Without `fields=all`, the node does not search for items that a consumer has taken meanwhile. @param {string} queue @param {FoundItem[]} items */
+/** @param {string} queue @param {FoundItem[]} items */
 async function remove(queue, items) {
   for (const request of requests(queue, items)) {
-    await published('storage/items.delete', request);
+    await call('storage/items.delete', request);
   }
 }
 

@@ -1,7 +1,7 @@
 // @ts-check
 // What can be done with a queue, each as a question.
 import { html, nothing } from './lit-html.js';
-import { Refusal, call, guarded, isRefusal } from './api.js';
+import { Refusal, call, isRefusal } from './api.js';
 import { ask, field, keep, text, tick } from './dialog.js';
 import { whole } from './figures.js';
 import { count, number } from './format.js';
@@ -136,7 +136,7 @@ export function settings(info) {
       for (let attempt = 1; ; attempt++) {
         const stored = await call('queues.info', { queue_name: info.queue_name });
         try {
-          await guarded('queues.update', request(stored), { if_updated_at: stored.updated_at });
+          await call('queues.update', { ...request(stored), if_updated_at: stored.updated_at });
           return 'Saved';
         } catch (problem) {
           if (!isRefusal(problem, 'changed') || attempt === SAVE_ATTEMPTS) {

@@ -16,7 +16,7 @@ const row = (name, { processors, use, queues }) => html`<tr>
   <td class="row" data-l="Busiest queues"><ul class="queue-loads">${queues.map(one => html`<li>${queueName(one.queue_name)}<span class="soft">${percent(one.use)}</span></li>`)}</ul></td>
 </tr>`;
 
-/** Nodes before 0.7.0 report no load. @param {import('./types.js').Member[]} nodes */
+/** Leaves out the nodes that have not reported their load. @param {import('./types.js').Member[]} nodes */
 export function loads(nodes) {
   const rows = nodes.flatMap(({ name, load }) => (load ? row(name, load) : []));
   return rows.length === 0

@@ -1,7 +1,7 @@
 // @ts-check
 // The outboxes on the Cluster page: who drains each, and which of its rows cannot be enqueued.
 import { html, nothing } from './lit-html.js';
-import { Refusal, call } from './api.js';
+import { call } from './api.js';
 import { number, span, visible } from './format.js';
 import { causeText, figure, queueName } from './parts.js';
 
@@ -12,19 +12,9 @@ const HELD = { 'no-queue': 'The queue does not exist.', paused: 'The queue is pa
 
 /** A node stops counting the waiting rows, and the refused rows, at this number. */
 const COUNTED_MAX = 100_000;
-const NOT_IMPLEMENTED = 501;
 
-/** During an upgrade, a load balancer may send the call to a node that is too old to know it. @param {AbortSignal} [signal] @returns {Promise<Outbox[]>} */
-export async function listOutboxes(signal) {
-  try {
-    return (await call('outboxes.list', {}, signal)).items ?? [];
-  } catch (problem) {
-    if (problem instanceof Refusal && problem.code === NOT_IMPLEMENTED) {
-      return [];
-    }
-    throw problem;
-  }
-}
+/** @param {AbortSignal} [signal] @returns {Promise<Outbox[]>} */
+export const listOutboxes = async signal => (await call('outboxes.list', {}, signal)).items ?? [];
 
 /** @param {Outbox} outbox */
 function state({ error, node }) {
@@ -52,8 +42,7 @@ function obstacles({ name, error, held = [], refused_queues = [], refused_query 
   if (!error && held.length + refused_queues.length === 0) {
     return nothing;
   }
-  // A node of version 0.3.0 reports only the latest error of each queue.
-  const refusals = refused_queues.flatMap(queue => (queue.reasons ?? [queue]).map(reason => ({ ...queue, ...reason })));
+  const refusals = refused_queues.flatMap(queue => (queue.reasons ?? []).map(reason => ({ ...queue, ...reason })));
   return html`<section class="part"><header><h2>Rows that are stuck in ${name}</h2></header>
     ${error ? html`<p>${causeText(error)}</p>` : nothing}
     ${held.length + refused_queues.length === 0

@@ -147,13 +147,13 @@ const PROBLEMS = {
   }),
 };
 
-/** A node before 0.6.0 sends no title and no advice. @param {QueueOverview} line @param {string} notice @returns {Problem} */
+/** @param {QueueOverview} line @param {string} notice @returns {Problem} */
 function ofQueue(line, notice) {
   const lacksWorkers = ['growing', 'late'].includes(notice) && line.out_rate > 0;
   const needed = lacksWorkers ? Math.ceil((line.consumers * line.in_rate) / line.out_rate) - line.consumers : 0;
   return {
     ...PROBLEMS[notice](line),
-    title: line.title ?? `${line.queue_name}: ${NOTICES[notice][1]}`,
+    title: line.title ?? '',
     advice: needed > 0 ? `${number(needed)} more of them would keep up.` : (line.advice ?? ''),
   };
 }
@@ -225,7 +225,7 @@ function ofStorages(notices) {
   return [...Map.groupBy(known, one => (one.notice === 'clock' ? '' : `${one.notice} ${one.storage}`)).values()].map(some => {
     const [worst] = some.toSorted((a, b) => Math.round(Math.abs(b.seconds) - Math.abs(a.seconds)));
     const nodes = [...new Set(some.map(one => one.node))].join(', ');
-    const { title = `${worst.storage}: ${worst.notice}`, advice = '' } = worst;
+    const { title = '', advice = '' } = worst;
     return { ...OF_STORAGES[worst.notice](worst, nodes), title, advice, to: link(['cluster']), link: 'See the cluster' };
   });
 }

@@ -3,7 +3,6 @@
 import { Refusal, call } from './api.js';
 import { whole } from './figures.js';
 import { link } from './router.js';
-import { stateOf } from './states.js';
 
 /** @typedef {import('./types.js').FoundItem} FoundItem */
 /** @typedef {import('./types.js').Search} Search */
@@ -65,33 +64,18 @@ export class Scan {
   constructor(search, group) {
     this.search = { ...search, cause: group?.cause };
     this.group = group;
-    this.outcome = search.outcome;
   }
 
   /** The node compares the cause, but it finds kinds by a part of them. @param {FoundItem[]} items */
   ofGroup(items) {
-    return items.filter(one => (this.group?.kind === undefined || (one.item.kind ?? '') === this.group.kind) && (!this.outcome || stateOf(one) === this.outcome));
-  }
-
-  /** @param {AbortSignal} [signal] @returns {Promise<any>} */
-  async #page(signal) {
-    try {
-      return await call('storage/items.search', { ...this.search, from: this.#from }, signal);
-    } catch (problem) {
-      // During an upgrade from 0.5.0, lists show the sizes of payloads.
-      if (this.search.preview && problem instanceof Refusal && problem.details.reason === 'too-old') {
-        this.search.preview = undefined;
-        return this.#page(signal);
-      }
-      throw problem;
-    }
+    return items.filter(one => this.group?.kind === undefined || (one.item.kind ?? '') === this.group.kind);
   }
 
   /** As far as one call gets. @param {AbortSignal} [signal] */
   async more(signal) {
     this.busy = true;
     try {
-      const { items = [], searched = 0, next = '', incomplete = false, figures, namespace } = await this.#page(signal);
+      const { items = [], searched = 0, next = '', incomplete = false, figures, namespace } = await call('storage/items.search', { ...this.search, from: this.#from }, signal);
       this.found.push(...this.ofGroup(items));
       this.searched += searched;
       this.line = whole(figures);

@@ -1,7 +1,7 @@
 // @ts-check
 // The buttons that run, pause and resume a schedule.
 import { html, nothing } from './lit-html.js';
-import { Refusal, call, guarded } from './api.js';
+import { Refusal, call } from './api.js';
 import { ask, report } from './dialog.js';
 import { may } from './rights.js';
 import { link } from './router.js';
@@ -41,7 +41,7 @@ function togglePause({ queue_name, name, paused }) {
       : 'It adds no items until you resume it. The items that it has already added still run.'}</p>`,
     button: () => verb,
     run: async () => {
-      await guarded('schedules.put', { ...(await readSchedule(queue_name, name)), paused: !paused }, { only_paused: true });
+      await call('schedules.put', { ...(await readSchedule(queue_name, name)), paused: !paused, only_paused: true });
       return paused ? 'The schedule was resumed' : 'The schedule is paused';
     },
   });

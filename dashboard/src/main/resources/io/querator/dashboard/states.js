@@ -47,22 +47,8 @@ export const stateTag = state => html`<span class="tag ${stateStyle(state)}">${s
 /** Whether some parts of an item's last split have not ended. @param {StorageItem} item */
 export const lacksParts = ({ parts: { total = 0, completed = 0, failed = 0 } = {} }) => completed + failed < total;
 
-/** The item's phase, except that a dead letter has a state of its own. @param {{item: StorageItem, status?: string, state?: string}} found */
-export function stateOf(found) {
-  const phase = found.item.phase ?? derivedPhase(found);
-  return phase === 'waiting' && found.item.dead_from ? 'dead_letter' : phase;
-}
-
-/** Nodes before version 0.5.0 send no `phase`, and those before 0.4.0 no `status`. @param {{item: StorageItem, status?: string, state?: string}} found */
-function derivedPhase({ item, state = item.is_leased ? 'leased' : 'waiting', status = state }) {
-  if (item.ended_at) {
-    return item.dead_reason === 'cancelled' ? 'cancelled' : item.dead_reason ? 'dead' : 'completed';
-  }
-  if (status === 'waiting' || status === 'scheduled') {
-    return item.retry_at ? 'retrying' : item.enqueue_at ? 'delayed' : 'waiting';
-  }
-  return status === 'split' ? 'waiting_for_parts' : status;
-}
+/** The item's phase, except that a dead letter has a state of its own. @param {{item: StorageItem}} found */
+export const stateOf = ({ item }) => (item.phase === 'waiting' && item.dead_from ? 'dead_letter' : item.phase);
 
 /** The error for an item's row. The errors of a completed item belong to its history. @param {StorageItem} item */
 export const currentError = item => (item.ended_at && !item.dead_reason ? '' : firstLine(item.error));
