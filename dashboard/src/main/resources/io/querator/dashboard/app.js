@@ -1,23 +1,22 @@
 // @ts-check
 // The frame of all pages: where one is, what is new, keys of the keyboard.
 import { html, nothing, render } from './lit-html.js';
-import { Refusal, key } from './api.js';
-import { below, forget, told } from './dialog.js';
-import { clock, number, span, visible, zone } from './format.js';
-import { help, listen } from './keyboard.js';
-import { nothingHere, select } from './parts.js';
-import { forget as forgetRights, learn, may, me, permission } from './rights.js';
-import { go, link, parse } from './router.js';
-import { search } from './search.js';
-import { askForKey } from './signin.js';
-import { themeName, turnTheme } from './theme.js';
-import { cluster } from './cluster.js';
-import { dead } from './dead.js';
-import { deliveries } from './deliveries.js';
-import { items } from './items.js';
-import { overview } from './overview.js';
-import { queue } from './queue.js';
-import { queues } from './queues.js';
+import { Refusal, key } from './data/api.js';
+import { below, forget, told } from './dialogs/dialog.js';
+import { clock, number, span, visible, zone } from './shared/format.js';
+import { help, listen } from './frame/keyboard.js';
+import { nothingHere, select } from './shared/widgets.js';
+import { forget as forgetRights, learn, may, me, permission } from './data/permissions.js';
+import { go, link, parse } from './frame/router.js';
+import { search } from './pages/find.js';
+import { askForKey } from './dialogs/sign-in.js';
+import { themeName, turnTheme } from './frame/theme.js';
+import { dead } from './pages/dead-letters.js';
+import { deliveries } from './pages/deliveries.js';
+import { items } from './pages/items.js';
+import { overview } from './pages/overview.js';
+import { queue } from './pages/queue/queue.js';
+import { queues } from './pages/queues.js';
 
 /** @typedef {{draw: () => void, stay: (hash: string) => void, go: (hash: string) => void}} Shell */
 
@@ -28,7 +27,7 @@ import { queues } from './queues.js';
  * @property {string} title
  * @property {string} [needs] the call without which there is nothing to see
  * @property {(signal: AbortSignal) => Promise<T>} load
- * @property {(data: T) => import('./parts.js').Content} view
+ * @property {(data: T) => import('./shared/widgets.js').Content} view
  * @property {boolean} [still] it is not read again by itself
  * @property {() => void} [changed] something was changed here
  */
@@ -128,19 +127,19 @@ function open() {
     case 'queue':
       return list ? (list === 'deliveries' ? deliveries : items)(route, shell) : queue(route, shell);
     case 'item':
-      return lazily({ nav: 'queues', title: route.path[2] ?? 'Item', needs: 'queue.explain' }, async () => (await import('./item.js')).item(route, shell));
+      return lazily({ nav: 'queues', title: route.path[2] ?? 'Item', needs: 'queue.explain' }, async () => (await import('./pages/item/item.js')).item(route, shell));
     case 'dead':
       return dead(route);
     case 'cluster':
-      return cluster();
+      return lazily({ nav: 'cluster', title: 'Cluster', needs: 'system.health' }, async () => (await import('./pages/cluster/cluster.js')).cluster());
     case 'access':
-      return lazily({ nav: 'access', title: 'Access', needs: 'access.overview', still: true }, async () => (await import('./access.js')).access(route));
+      return lazily({ nav: 'access', title: 'Access', needs: 'access.overview', still: true }, async () => (await import('./pages/access.js')).access(route));
     case 'find':
       return /^(payload|reference):/.test(route.query.get('text') ?? '')
-        ? lazily({ nav: '', title: 'Search', needs: 'storage/items.search', still: true }, async () => (await import('./matches.js')).matches(route, shell))
+        ? lazily({ nav: '', title: 'Search', needs: 'storage/items.search', still: true }, async () => (await import('./pages/payload-search.js')).matches(route, shell))
         : search(route);
     case 'schedule':
-      return lazily({ nav: 'queues', title: route.path[2] ?? 'Schedule', needs: 'storage/items.search', still: true }, async () => (await import('./runs.js')).runs(route, shell));
+      return lazily({ nav: 'queues', title: route.path[2] ?? 'Schedule', needs: 'storage/items.search', still: true }, async () => (await import('./pages/schedule.js')).runs(route, shell));
     default:
       return overview();
   }

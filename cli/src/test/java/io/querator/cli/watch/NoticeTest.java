@@ -24,7 +24,7 @@ final class NoticeTest {
   void labelsAndRatesEveryNoticeAsTheDashboardDoes() throws IOException {
     Matcher labels =
         Pattern.compile("(\\w+): \\['(dead|warn)', '([^']+)']")
-            .matcher(Files.readString(DASHBOARD.resolve("parts.js")));
+            .matcher(Files.readString(DASHBOARD.resolve("shared/widgets.js")));
 
     assertThat(labels.results())
         .isNotEmpty()
@@ -43,7 +43,7 @@ final class NoticeTest {
   void ratesEveryNoticeOfStoragesAsTheDashboardDoes() throws IOException {
     Matcher kinds =
         Pattern.compile("([\\w-]+)'?: \\(.*\\) => \\(\\{\\s+state: '(\\w+)'")
-            .matcher(Files.readString(DASHBOARD.resolve("problems.js")));
+            .matcher(Files.readString(DASHBOARD.resolve("shared/problems.js")));
 
     assertThat(kinds.results())
         .hasSize(8)

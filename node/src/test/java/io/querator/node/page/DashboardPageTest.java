@@ -9,6 +9,7 @@ import io.querator.node.http.RequestHeaders;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.io.InputStream;
+import java.net.URI;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.List;
@@ -26,7 +27,7 @@ class DashboardPageTest {
   /// What a browser fetches when a page is opened, and for the first chart.
   private static final int BYTES_MAX = 100_000;
 
-  private static final Pattern IMPORT = Pattern.compile("(?:from|import) '\\./([^']+)'");
+  private static final Pattern IMPORT = Pattern.compile("(?:from|import) '(\\.[^']+)'");
 
   private static final DashboardPage PAGE = new DashboardPage(Dashboard.load(false));
 
@@ -69,7 +70,7 @@ class DashboardPageTest {
         IMPORT
             .matcher(new String(file.body(), UTF_8))
             .results()
-            .forEach(link -> open.add(link.group(1)));
+            .forEach(link -> open.add(URI.create(name).resolve(link.group(1)).toString()));
       }
     }
     return all;
@@ -84,16 +85,25 @@ class DashboardPageTest {
                 "mark.svg",
                 "uplot.js",
                 "uplot.css",
-                "item.js",
-                "access.js",
-                "matches.js",
-                "runs.js"))
+                "pages/item/item.js",
+                "pages/access.js",
+                "pages/cluster/cluster.js",
+                "pages/payload-search.js",
+                "pages/schedule.js"))
         .isEqualTo(Dashboard.load(false).names());
   }
 
   /// The charts and these pages are each loaded on demand.
   @ParameterizedTest
-  @ValueSource(strings = {"uplot.js uplot.css", "item.js", "access.js", "matches.js", "runs.js"})
+  @ValueSource(
+      strings = {
+        "uplot.js uplot.css",
+        "pages/item/item.js",
+        "pages/access.js",
+        "pages/cluster/cluster.js",
+        "pages/payload-search.js",
+        "pages/schedule.js"
+      })
   void staysSmallOnEveryPage(String onDemand) {
     int bytes = compressed("/").body().length;
     for (String name : withImports(("app.js ui.css mark.svg " + onDemand).split(" "))) {

@@ -1,0 +1,86 @@
+// @ts-check
+// Finds a queue by its name, and an item by its alias or an id that it has or had, in whatever queue it is. For any other text, it offers to search payloads.
+import { html } from '../lit-html.js';
+import { Refusal, call } from '../data/api.js';
+import { figures } from '../data/queue-statistics.js';
+import { count, visible } from '../shared/format.js';
+import { nothingHere } from '../shared/widgets.js';
+import { instead, link } from '../frame/router.js';
+import { searchLink } from '../data/item-search.js';
+import { itemLink } from '../shared/states.js';
+
+/** @typedef {{id: string} | {alias: string}} Name */
+
+const ID = /^[0-9A-Za-z]{27}$/;
+const QUEUES_MAX = 10_000;
+const AT_ONCE = 8;
+const ALIAS = /^[!-~]{1,128}$/;
+/** A text without `alias:` may be a misspelt queue, so it is tried as an alias in only this many queues. */
+const GUESSES_MAX = 50;
+
+/** @param {Name} name @param {AbortSignal} signal */
+const inQueue = (name, signal) => async (/** @type {string} */ queue) => {
+  try {
+    const { item } = await call('storage/items.find', { queue_name: queue, ...name, request_timeout: '2s' }, signal);
+    return item ? [itemLink(queue, item)] : [];
+  } catch (problem) {
+    if (problem instanceof Refusal && problem.code < 500) {
+      return []; // it is not there, or could not be found in time
+    }
+    throw problem;
+  }
+};
+
+/** Where the item is. @param {Name} name @param {string[]} queues @param {AbortSignal} signal */
+async function locate(name, queues, signal) {
+  for (let i = 0; i < queues.length; i += AT_ONCE) {
+    const [found] = (await Promise.all(queues.slice(i, i + AT_ONCE).map(inQueue(name, signal)))).flat();
+    if (found) {
+      return found;
+    }
+  }
+  return undefined;
+}
+
+/** @param {import('../frame/router.js').Route} route @returns {import('../app.js').Page<number>} how many queues have not got it */
+export function search({ query }) {
+  const text = query.get('text') ?? '';
+  const within = query.get('queue');
+  const isItem = ID.test(text) || text.startsWith('alias:');
+  const sought = text.replace(/^alias:\s*/, '');
+  return {
+    nav: '',
+    title: text,
+    needs: 'queues.overview',
+    still: true,
+    load: async signal => {
+      if (within && /^(kind|tenant|group|error|older|newer):/.test(text)) {
+        instead(link(['queue', within, 'waiting'], { find: text }));
+        return 0;
+      }
+      if (!isItem) {
+        const { items, matching } = await figures({ limit: 1, filter: text }, signal);
+        if (matching > 0) {
+          instead(matching === 1 ? link(['queue', items[0].queue_name]) : link(['queues'], { filter: text }));
+        }
+        if (matching > 0 || !ALIAS.test(text)) {
+          return 0;
+        }
+      }
+      const name = ID.test(text) ? { id: text } : { alias: sought };
+      const { items } = await figures({ limit: isItem ? QUEUES_MAX : GUESSES_MAX }, signal);
+      const others = items.filter(line => line.queue_name !== within && line.queued + line.leased + line.scheduled + line.kept > 0).map(line => line.queue_name);
+      const found = (within && (await locate(name, [within], signal))) || (await locate(name, others, signal));
+      if (found) {
+        instead(found);
+      }
+      return items.length;
+    },
+    view: queues => nothingHere(
+      isItem ? 'There is no such item' : 'No queue has this name',
+      html`${isItem ? html`<p>None of ${count(queues, 'queue')} has or had an item with this id or alias. It may have been completed.</p>` : ''}
+        <p>You can look for “<bdi>${visible(sought)}</bdi>” inside the items of all queues. That may take a while, and you can stop it.</p>
+        <p><a class="button first" href=${searchLink('payload', sought)}>Search payloads</a> <a class="button" href=${searchLink('reference', sought)}>Search references</a></p>`,
+    ),
+  };
+}
