@@ -1,0 +1,71 @@
+"""Today's SDK ends the jobs that released SDKs have begun. `record.py` has made the recordings."""
+
+import json
+from pathlib import Path
+
+import pytest
+import recorded_workflows
+
+from querator import Dead, Tasks
+from querator.testing import Simulation
+
+JOBS = {
+    f"{file.stem}/{name}": job
+    for file in sorted(Path(__file__).parent.glob("*.json"))
+    for name, job in json.loads(file.read_text("utf-8"))["jobs"].items()
+}
+EXPECTED = {
+    "typed_values": (["ship"], [True, 7, True, "approval", "ada"]),
+    "values_without_types": ([], {"17": "1.50"}),
+    "rejected_step": (["ship"], "declined"),
+    "used_attempts": (["ship"], None),
+    "compensation": (["apologize"], "rejected: declined"),
+    "caught_error": (["ship"], 402),
+    "caught_sdk_error": (["ship"], None),
+    "caught_with_compensation": (["apologize"], "rejected: not charged: 111"),
+    "caught_before_failure": (["ship"], None),
+    "caught_in_round": ([], 2),
+    "caught_in_fan_out": ([], ["NoneType", "Declined"]),
+}
+"""The steps that are left to run, and how the job ends."""
+
+# That SDK stored nothing about a caught error, and its own replays also ran the step again.
+UNRECORDED_ERROR = "0.4.0/caught_error"
+
+
+def resume(recording, function=None, **options):
+    """Returns the steps that ran, and how the job ended."""
+    tasks = Tasks("shop", keep=86400, strict="0.6")
+    task = tasks.task(function or getattr(recorded_workflows, recording.partition("/")[2]))
+    recorded_workflows.ran.clear()
+    with Simulation(tasks, **options) as simulation:
+        job = task.enqueue()
+        for each in JOBS[recording]["checkpoints"]:
+            simulation.fake._jobs.all[0].checkpoints.write(each, each.get("signal", False))
+        job.signal("go")
+        simulation.run()
+        try:
+            return recorded_workflows.ran, job.result(0)
+        except Dead as dead:
+            return recorded_workflows.ran, f"{dead.reason}: {dead.error}"
+
+
+@pytest.mark.parametrize("crashes", [False, True])
+@pytest.mark.parametrize("recording", sorted(JOBS.keys() - {UNRECORDED_ERROR}))
+def test_no_finished_or_caught_step_runs_again(recording, crashes):
+    assert resume(recording, crash_after_steps=crashes) == EXPECTED[recording.partition("/")[2]]
+
+
+def test_a_caught_step_without_a_record_runs_again_and_the_log_names_its_fallback(caplog):
+    assert resume(UNRECORDED_ERROR) == (["card", "ship"], None)
+    assert "steps='bank'" in caplog.text
+
+
+def test_a_job_is_rejected_if_its_handler_no_longer_catches_a_stored_error():
+    def without_fallback():
+        recorded_workflows.step("card")
+
+    ran, ending = resume("0.8.0/caught_error", without_fallback)
+
+    assert ran == []
+    assert ending.startswith("rejected: the step 'card' cannot run again")
