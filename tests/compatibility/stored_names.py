@@ -11,22 +11,17 @@ from pathlib import Path
 from typing import Any
 
 import querator
-import querator.testing
-from querator import Client, Done, Flow, Item, NewItem, Reject, Split, Tasks, Tenant, Worker
+from querator import Client, Done, Flow, NewItem, Reject, Split, Tasks, Tenant
 
-# An item cannot be pickled. _stored_names.py says why its class has another module than in the release.
-NEVER_STORED = {"Item"}
+# These hold connections or code, so their pickles load only in the version that wrote them.
+NEVER_STORED = {"AsyncClient", "Client", "Failed", "Item", "Job", "Tasks", "Worker"}
 
-tasks = Tasks("mail", client=Client("http://mail.invalid"), strict="0.6")
+tasks = Tasks("mail", client=Client("http://mail.invalid"))
 
 
 @tasks.task(max_attempts=3, cron="0 8 * * *")
 def send(to: str = "ada") -> str:
     return to
-
-
-def handle(item: Item[str]) -> None:
-    pass
 
 
 def stored_definitions() -> list[Any]:
@@ -44,18 +39,13 @@ def values() -> list[object]:
 
 
 def write(file: Path) -> None:
-    objects = [tasks, send, send.job("id-1"), tasks.worker(), Worker("mail", handle), Reject("no card")]
-    file.write_bytes(pickle.dumps([values(), objects]))
+    file.write_bytes(pickle.dumps([values(), send, Reject("no card")]))
 
 
 def read(file: Path) -> None:
-    data, (own_tasks, task, job, *workers, error) = pickle.loads(file.read_bytes())
+    data, task, error = pickle.loads(file.read_bytes())
     assert data == values()
-    assert (type(own_tasks), own_tasks.queue, type(own_tasks.client)) == (Tasks, "mail", Client)
     assert task is send
-    assert (type(job), job.id) == (querator.Job, "id-1")
-    assert [type(each) for each in workers] == [Worker, Worker]
-    assert querator.testing.run_item(workers[1], "ada").action == "complete"
     assert (type(error), str(error)) == (Reject, "no card")
 
 

@@ -8,7 +8,7 @@ import sys
 
 import pytest
 
-from querator import Client, Dead, Item, NewItem, Reject
+from querator import Dead, NewItem, Reject
 from querator._stored_names import STORED_NAMES
 from querator.testing import run_item
 
@@ -23,12 +23,12 @@ def test_the_error_of_a_job_names_the_stored_module():
 
 
 def test_a_pickle_loads_in_a_process_that_has_not_imported_the_package():
-    data = pickle.dumps([Reject("no card"), Client(), NewItem(7)])
+    data = pickle.dumps([Reject("no card"), NewItem(7)])
     source = "import pickle, sys; print(*map(type, pickle.load(sys.stdin.buffer)))"
 
     printed = subprocess.check_output([sys.executable, "-c", source], input=data).decode()
 
-    names = ["_verdicts.Reject", "_client.Client", "_items.NewItem"]
+    names = ["_verdicts.Reject", "_items.NewItem"]
     assert printed.strip() == " ".join(f"<class 'querator.{each}'>" for each in names)
 
 
@@ -38,10 +38,6 @@ def test_a_function_is_found_as_a_django_migration_names_it():
     assert subprocess.check_output([sys.executable, "-c", source], text=True).strip() == "querator._jobs"
 
 
-def test_a_pickle_can_name_the_item_class_by_its_released_module():
-    assert pickle.loads(b"cquerator._items\nItem\n.") is Item
-
-
-@pytest.mark.parametrize("each", [*DEFINITIONS, Item])
+@pytest.mark.parametrize("each", DEFINITIONS)
 def test_the_source_is_found_under_the_stored_name(each):
     assert re.search(rf"^(class|def) {each.__name__}\b", inspect.getsource(each), re.MULTILINE)

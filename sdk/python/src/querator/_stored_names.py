@@ -2,18 +2,17 @@
 
 The name of an exception's module is part of a job's error, which `redrive --error` matches, of the errors
 that steps store, and of Django's task results. Pickles and Django's migrations name modules, too, also those
-of functions. Workers of different versions read each other's data, so these names must never change. Add a
-class or a public function to the table before you move it.
+of functions. Workers of different versions read each other's data, so these names must never change. Add an
+exception, a public function or a public class of data to the table before you move it.
 """
 
 import sys
 from typing import Any
 
 from ._base.errors import QueratorError
-from ._base.outputs import Again, Done, Gather, Split
+from ._base.outputs import Again, Done, Split
 from ._base.parts import Part, Parts
 from ._base.step_failure import StepFailure
-from ._base.telemetry import Telemetry
 from ._base.verdicts import (
     Counts,
     GiveBack,
@@ -24,8 +23,6 @@ from ._base.verdicts import (
     Unreadable,
     Verdict,
 )
-from ._client.async_client import AsyncClient
-from ._client.client import Client
 from ._client.flow_control import Flow, Tenant
 from ._client.items import Cancelled, Failure, NewItem, Produced
 from ._client.jobs import JobInfo, OpenPart, Signal, new_alias
@@ -38,56 +35,35 @@ from ._client.results import Dead, Gone, JobCancelled
 from ._client.schedules import Schedule, ScheduleRun, ScheduleState
 from ._client.subscriptions import Subscription
 from ._steps.attempt_state import StepRetry, Suspended
-from ._steps.item import Item
-from ._steps.policy import Policy
-from ._steps.retries import Retries
-from ._tasks.declaration import Declaration
-from ._tasks.failed_job import Failed
-from ._tasks.job import Job
 from ._tasks.task import Task, TaskItem, _unpickled
-from ._tasks.tasks import Tasks
-from ._transport.settings import Settings
 from ._transport.tls import TlsFiles
 from ._values.attributes import Attribute
 from ._values.type_check import AmbiguousPayloadError
-from ._worker.handlers import Handlers, _Route, current_item
-from ._worker.options import Plan
+from ._worker.handlers import current_item
 from ._worker.processes import in_child_process
-from ._worker.worker import Worker
 
 STORED_NAMES: dict[str, list[Any]] = {
-    "querator._async_client": [AsyncClient],
     "querator._attempt": [StepRetry, Suspended],
     "querator._attributes": [Attribute],
-    "querator._client": [Client],
-    "querator._declaring": [Declaration],
     "querator._errors": [QueratorError],
-    "querator._failed": [Failed],
     "querator._flow": [Flow, Tenant],
-    "querator._handlers": [Handlers, _Route, current_item],
+    "querator._handlers": [current_item],
     "querator._items": [Cancelled, Failure, NewItem, Produced],
-    "querator._job": [Job],
     "querator._jobs": [JobInfo, OpenPart, Signal, new_alias],
     "querator._node_checks": [RefusedError],
     "querator._outbox": [OutboxRow, outbox_row],
-    "querator._outputs": [Again, Done, Gather, Split],
+    "querator._outputs": [Again, Done, Split],
     "querator._parts": [Part, Parts],
     "querator._payloads": [AmbiguousPayloadError],
-    "querator._plan": [Plan],
-    "querator._policy": [Policy],
     "querator._processes": [in_child_process],
     "querator._push": [Push, tenant_secret],
     "querator._queues": [QueueStats],
     "querator._redrives": [Redrive, RedriveCount, RedrivePreview],
     "querator._results": [Dead, Gone, JobCancelled],
-    "querator._retries": [Retries],
     "querator._schedules": [Schedule, ScheduleRun, ScheduleState],
-    "querator._settings": [Settings],
     "querator._step_failure": [StepFailure],
     "querator._subscriptions": [Subscription],
     "querator._task": [Task, TaskItem, _unpickled],
-    "querator._tasks": [Tasks],
-    "querator._telemetry": [Telemetry],
     "querator._tls": [TlsFiles],
     "querator._verdicts": [
         Counts,
@@ -99,27 +75,17 @@ STORED_NAMES: dict[str, list[Any]] = {
         Unreadable,
         Verdict,
     ],
-    "querator._worker": [Worker],
 }
-"""The exceptions, the public classes and functions, and whatever else their pickles refer to."""
+"""The exceptions, the public functions, and the classes of data that a program can pickle."""
 
 
 def apply_stored_names() -> None:
-    """Makes each stored name an alias of the real module, where `inspect` and `typing` look for a class.
-
-    A stored name that belongs to a folder, such as `querator._client`, still means that folder. Only its
-    `__file__` changes, so that `inspect` finds the source of the class.
-    """
+    """Makes each stored name an alias of the real module, where `inspect` and `typing` look for a class."""
     for name, definitions in STORED_NAMES.items():
-        real = sys.modules[definitions[0].__module__]
-        module = sys.modules.setdefault(name, real)
-        module.__file__ = real.__file__
+        module = sys.modules[name] = sys.modules[definitions[0].__module__]
         setattr(sys.modules["querator"], name.removeprefix("querator."), module)
         for each in definitions:
-            setattr(module, each.__name__, each)
             first_line = vars(each).get("__firstlineno__")
             each.__module__ = name
             if first_line:  # Python deletes it when the module changes, but `inspect` needs it.
                 each.__firstlineno__ = first_line
-    # `Item` is not in the file of `NewItem`, so it needs its real module name for `inspect` and `typing`.
-    vars(sys.modules["querator._items"])["Item"] = Item

@@ -7,7 +7,7 @@ import httpx
 import pytest
 from support import Tap, stored, until
 
-from querator import Client, GiveBack, NewItem, QueratorError, Reject, RetryLater, Verdict, Worker
+from querator import Client, GiveBack, NewItem, Reject, RetryLater, Verdict, Worker
 from querator.testing import run_item
 
 
@@ -111,19 +111,3 @@ def test_a_proxys_refusal_neither_ends_the_worker_nor_loses_a_result(url, client
     with Worker(queue, repr, client=Client(url, transport=Refusing())) as worker:
         until(lambda: worker.counts.completed or worker.counts.lost)
     assert (worker.counts.completed, stored(client, queue), len(refused)) == (1, [], 2)
-
-
-@pytest.mark.parametrize(
-    ("message", "reason"),
-    [
-        ("invalid storage id; 'a' does not exist", "no-item"),
-        ("invalid alias; 'a' does not exist", "no-item"),
-        ("alias is invalid; no item has the alias 'a'", "no-item"),
-        ("invalid storage id; 'a': Valid encoded KSUIDs are 27 characters", ""),
-        ("item(s) cannot be split; 'a' is not marked as leased", "not-leased"),
-        ("queue keeps nothing; set keep on 'a'", "no-keep"),
-    ],
-)
-def test_a_message_gives_the_reason_only_if_the_node_sends_none(message, reason):
-    assert QueratorError(message, 400).reason == reason
-    assert QueratorError(message, 400, details={"reason": "other"}).reason == "other"

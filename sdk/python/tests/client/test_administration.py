@@ -3,7 +3,6 @@
 import asyncio
 from datetime import timedelta
 
-import httpx
 import pytest
 from support import stored, until
 
@@ -123,19 +122,9 @@ def test_counts_retrying_items_and_redrives_by_cause_or_id(admin, client, queue,
     until(lambda: stored(client, queue) == others)
 
 
-class WithoutPut(httpx.HTTPTransport):
-    """Responds to `queues.put` as Querator 0.2 does."""
-
-    def handle_request(self, request):
-        if request.url.path.endswith("/queues.put"):
-            return httpx.Response(501, json={"code": 501, "message": "no such method; /v1/queues.put"})
-        return super().handle_request(request)
-
-
-@pytest.mark.parametrize("old_node", [False, True])
-def test_put_queue_creates_a_queue_and_then_applies_what_is_given(url, queue, old_node):
+def test_put_queue_creates_a_queue_and_then_applies_what_is_given(url, queue):
     name = f"{queue}-put"
-    with Client(url, transport=WithoutPut() if old_node else None) as client:
+    with Client(url) as client:
         results = [
             client.put_queue(name, lease_timeout=5),
             client.put_queue(name),
@@ -148,10 +137,9 @@ def test_put_queue_creates_a_queue_and_then_applies_what_is_given(url, queue, ol
     assert (info["lease_timeout"], info["max_attempts"], info["dead_queue"]) == ("5s", 3, f"{name}-dead")
 
 
-@pytest.mark.parametrize("old_node", [False, True])
-def test_put_queue_neither_resumes_tenants_nor_starts_to_delete_items(url, queue, old_node):
+def test_put_queue_neither_resumes_tenants_nor_starts_to_delete_items(url, queue):
     name = f"{queue}-put"
-    with Client(url, transport=WithoutPut() if old_node else None) as client:
+    with Client(url) as client:
         client.put_queue(name, flow=Flow(tenants={"a": Tenant(paused=True), "b": Tenant(paused=True)}))
         client.put_queue(name, dead_queue="", flow=Flow(tenants={"a": Tenant(weight=2), "": Tenant(rate=5)}))
         flow = client.get_flow(name)

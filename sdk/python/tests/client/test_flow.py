@@ -1,5 +1,4 @@
 import asyncio
-import json
 from dataclasses import replace
 from datetime import UTC, datetime, timedelta
 
@@ -80,19 +79,9 @@ def test_a_schedule_is_put_run_listed_and_deleted(client, queue):
     ]
 
 
-class Released(httpx.HTTPTransport):
-    """Refuses `keep_paused`, as a node of version 0.2 does."""
-
-    def handle_request(self, request):
-        if "keep_paused" in json.loads(request.content):
-            return httpx.Response(455, json={"code": 455, "message": 'unknown field "keep_paused"'})
-        return super().handle_request(request)
-
-
-@pytest.mark.parametrize("transport", [httpx.HTTPTransport, Released])
-def test_putting_a_schedule_again_keeps_its_pause(url, queue, transport):
+def test_putting_a_schedule_again_keeps_its_pause(url, queue):
     schedule = Schedule("nightly", NewItem(1), cron="@daily")
-    with Client(url, transport=transport()) as client:
+    with Client(url) as client:
         client.put_schedule(queue, replace(schedule, name="other", paused=True))
         states = [
             client.put_schedule(queue, replace(schedule, paused=p)) for p in (None, True, None, False, None)

@@ -3,7 +3,6 @@
 from collections.abc import Callable
 from typing import Any
 
-import httpx
 import pytest
 from worlds import World
 
@@ -92,23 +91,6 @@ def test_a_dead_job_stores_a_signal_for_its_resume(world: Callable[..., World]) 
     job.redrive(ids=[job.id])
     job.reaches("completed")
     assert job.result() == 7
-
-
-@pytest.mark.parametrize(
-    ("state", "item", "phase"),
-    [
-        ("scheduled", {}, "delayed"),
-        ("waiting", {"retry_at": "2030-01-01T00:00:00Z"}, "retrying"),
-        ("split", {}, "waiting_for_parts"),
-    ],
-)
-def test_the_phase_is_derived_on_an_older_node(state: str, item: dict[str, str], phase: str) -> None:
-    node = httpx.MockTransport(
-        lambda _: httpx.Response(200, json={"state": state, "item": {"id": "1", **item}})
-    )
-
-    with Client("http://localhost", transport=node) as client:
-        assert client.find("q", "1").phase == phase
 
 
 @pytest.mark.parametrize(("expire_timeout", "phase"), [(3600, "dead"), (None, "waiting_for_parts")])

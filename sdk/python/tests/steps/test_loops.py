@@ -134,14 +134,6 @@ def test_a_mistake_rejects_the_job(handler, message):
     assert (verdict.action, message in verdict.error) == ("reject", True), verdict.error
 
 
-def test_older_nodes_get_no_loop_and_no_large_value(monkeypatch):
-    monkeypatch.setattr("querator.testing.LEASE_FIELDS", {"has_checkpoints": True})
-    verdict = run_item(lambda item: item.loop("a", lambda _: pytest.fail("ran"), 0), 0)
-    assert (verdict.action, "needs Querator 0.5.0" in verdict.error) == ("retry", True)
-    verdict = run_item(lambda item: item.save("a", "x" * 70_000), 0)
-    assert (verdict.action, "needs Querator 0.5.0" in verdict.error) == ("reject", True)
-
-
 def cursor_before_a_pause(item):
     for n in range(item.saved("n", 0), 3):
         item.save("n", n + 1)

@@ -409,8 +409,7 @@ def declare(fake, tasks):
     ("refusal", "advice"),
     [
         ((403, "no-permission"), r'apply: failure_handlers: \[{"kind": "order", "final": true}\]'),
-        ((400, "too-old"), "0.5.0 on every node"),
-        ((455, ""), "0.5.0 on every node"),
+        ((400, ""), "cannot register the failure handlers of the queue 'shop'"),
     ],
 )
 def test_a_worker_writes_only_what_differs_and_fails_if_it_cannot(refusal, advice):

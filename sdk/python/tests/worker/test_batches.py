@@ -137,7 +137,7 @@ def leased(name, **more):
 def lease_of(name, kind="", data=""):
     group = name[0] if name[0].isalpha() else ""
     item = read_batch_item(Policy(), "q", 0, {"id": name, "kind": kind, "group": group, "bytes": data})
-    return Lease(None, item, 60, False, False)
+    return Lease(None, item, 60, False)
 
 
 def ids(leases):

@@ -5,7 +5,6 @@ import json
 import os
 import pickle
 
-import httpx
 import pytest
 from support import Tap, until
 
@@ -91,29 +90,6 @@ def test_a_hold_stops_the_deliveries_of_other_items():
         with pytest.raises(QueratorError) as raised:
             client.call("queue.lease", lease)
         assert (raised.value.reason, client.queue_stats("q").waiting) == ("no-items", 1)
-
-
-@pytest.mark.parametrize(
-    ("code", "details", "is_resent"),
-    [(455, {}, True), (400, {"reason": "too-old"}, True), (455, {"outcome": "unknown"}, False)],
-)
-def test_a_release_is_sent_again_without_the_hold_that_an_older_node_refuses(
-    caplog, code, details, is_resent
-):
-    def node(request):
-        if request.url.path.endswith(".lease"):
-            return httpx.Response(200, json={"items": [{"id": "a", "lease_left": "1m"}]})
-        holds.append("hold" in json.loads(request.content))
-        reply = {"code": code, "message": "too old", "details": details}
-        return httpx.Response(code, json=reply) if holds[-1] else httpx.Response(200, json={})
-
-    holds = []
-    with Worker(
-        "q", hold_an_hour, client=Client(transport=httpx.MockTransport(node)), concurrency=1
-    ) as worker:
-        until(lambda: worker.counts.released + worker.counts.lost >= 2)
-    assert holds[:2] == [True, not is_resent]
-    assert caplog.text.count("a node is too old for hold") == is_resent
 
 
 def test_the_later_end_of_two_holds_wins_in_a_simulation():

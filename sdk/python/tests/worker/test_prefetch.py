@@ -98,7 +98,7 @@ def test_releases_the_items_that_wait(client, queue, busy, received, monkeypatch
 @pytest.mark.parametrize("name", ["tenant", "group"])
 def test_an_item_with_a_tenant_or_group_suspends_it(name):
     prefetch = Prefetch(10, 100)
-    prefetch.inspect([Lease(None, read_item("q", 0, {"id": "a", name: "x"}), 60, False, False)])
+    prefetch.inspect([Lease(None, read_item("q", 0, {"id": "a", name: "x"}), 60, False)])
     prefetch.end_period(999)
     assert prefetch.lend(0) == 0
 
@@ -112,7 +112,7 @@ def test_a_result_lingers_only_while_items_wait_for_a_handler():
         return waited
 
     async def work():
-        lease = Lease(asyncio.get_running_loop(), read_item("q", 0, {"id": "a"}), 60, False, False)
+        lease = Lease(asyncio.get_running_loop(), read_item("q", 0, {"id": "a"}), 60, False)
         await prefetch.take_handler(lease)
         assert not await lingers()
         waiting = asyncio.create_task(prefetch.take_handler(lease))

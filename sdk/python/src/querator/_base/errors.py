@@ -1,18 +1,9 @@
 """The error of a call."""
 
-import re
 from collections.abc import Mapping
 from typing import Literal
 
 Outcome = Literal["not-executed", "unknown"]
-
-# A node before 0.6.0 says these things only in its message.
-_OLD_REASONS = {
-    "no-item": r"(?s)invalid (storage id|alias); '.*' does not exist|alias is invalid; no item has",
-    "not-leased": r"item\(s\) cannot be ",
-    "no-keep": r"queue keeps nothing",
-}
-_OLD_LIMITS = ("name is invalid;", "value is invalid;")
 
 
 class QueratorError(Exception):
@@ -42,7 +33,7 @@ class QueratorError(Exception):
         self.code = code
         self.outcome = outcome
         self.details = details or {}
-        self.reason = self.details.get("reason") or _old_reason(str(message))
+        self.reason = self.details.get("reason", "")
 
     @property
     def temporary(self) -> bool:
@@ -52,13 +43,9 @@ class QueratorError(Exception):
         return self.code in (0, 408, 429, 453, 454, 500) or self.code > 501
 
 
-def _old_reason(message: str) -> str:
-    return next((reason for reason, start in _OLD_REASONS.items() if re.match(start, message)), "")
-
-
 def exceeds_limit(error: QueratorError) -> bool:
     """Whether a checkpoint was refused because its job has no room for it."""
-    return "limit" in error.details or str(error).startswith(_OLD_LIMITS)
+    return "limit" in error.details
 
 
 def ends_worker(error: QueratorError) -> bool:

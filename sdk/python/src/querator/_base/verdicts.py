@@ -35,8 +35,8 @@ class GiveBack(Exception):
         """With `hold`, the item's partition delivers nothing to any worker for `delay`.
 
         Use it with `retry_after` when a provider answers 429. A hold lasts from a second to an hour, and the
-        worker also releases the items of that partition that it has not started. It needs nodes of version
-        0.8.0. The hold ends early if the partition moves to another node, or if its owner restarts.
+        worker also releases the items of that partition that it has not started. The hold ends early if
+        the partition moves to another node, or if its owner restarts.
         """
         super().__init__(delay)
         self.delay = seconds("delay", delay)

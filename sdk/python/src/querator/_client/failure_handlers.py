@@ -9,7 +9,6 @@ from .._base.log import warn
 from .._transport.connection import MakeCall
 
 HANDLER_SUFFIX = ".on_failure"
-_UNKNOWN_TO_NODE = (455, 501)
 
 
 async def register(call: MakeCall, queue: str, finals: Mapping[str, bool], info: Json | None) -> None:
@@ -50,6 +49,4 @@ def _advice(error: QueratorError, entries: list[Json]) -> str:
             "; give the API key the permissions queue.create and queue.update, or give it queue.stats and "
             f"add this to the queue in the file for querator apply: failure_handlers: {json.dumps(entries)}"
         )
-    if error.code in _UNKNOWN_TO_NODE or error.reason == "too-old":
-        return "; failure handlers need Querator 0.5.0 on every node"
     return ""

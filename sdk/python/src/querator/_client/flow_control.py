@@ -66,17 +66,6 @@ def write_flow(flow: Flow) -> Json:
     return written
 
 
-def keep_pauses(flow: Json, info: Json) -> Json:
-    """Returns the QueueFlow `flow` with the tenants' pauses of the QueueInfo `info`, as `queues.put` does."""
-    tenants = {tenant["name"]: tenant for tenant in flow["tenants"]}
-    unlisted = tenants.get("", {})
-    for stored in info.get("flow", {}).get("tenants", ()):
-        if stored.get("paused"):
-            name = stored.get("name", "")
-            tenants[name] = {**tenants.get(name, unlisted), "name": name, "paused": True}
-    return {**flow, "tenants": list(tenants.values())}
-
-
 def _given(values: Json) -> Json:
     return {name: value for name, value in values.items() if value is not None}
 

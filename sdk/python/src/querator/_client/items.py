@@ -60,7 +60,7 @@ class NewItem:
     protect_started: bool = False
     """A duplicate that has begun its workflow counts as running, even while it waits for a signal or sleeps.
 
-    It is then not replaced, and this item runs after it. This needs nodes of version 0.5.0.
+    It is then not replaced, and this item runs after it.
     """
 
 

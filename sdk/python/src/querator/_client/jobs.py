@@ -4,7 +4,7 @@ import uuid
 from collections.abc import Iterable
 from dataclasses import dataclass, field
 from datetime import datetime
-from typing import Any, Literal, cast
+from typing import Any, Literal
 
 from .._base import Json
 from .._base.durations import Duration
@@ -122,26 +122,18 @@ async def find_job(call: MakeCall, job: Json) -> JobInfo:
             raise
         return JobInfo(job.get("id", ""), "gone")
     item = answer["item"]
-    status = answer.get("status") or answer["state"].replace("split", "waiting_for_parts")
     return JobInfo(
         item.get("origin", item["id"]),
-        status,
+        answer["status"],
         item.get("kind", ""),
         item.get("attempts", 0),
         item.get("progress", ""),
         item.get("error", ""),
         answer.get("dead_queue", ""),
         tuple(item.get("until", ())),
-        item.get("phase") or _phase_on_older_node(status, item),
+        item["phase"],
         item.get("handler_job", ""),
     )
-
-
-def _phase_on_older_node(status: str, item: Json) -> JobPhase:
-    """Nodes before version 0.5.0 send no phase."""
-    if status in ("waiting", "scheduled") and "retry_at" in item:
-        return "retrying"
-    return cast(JobPhase, {"scheduled": "delayed", "redriven": "redriving"}.get(status, status))
 
 
 async def cancel_job(call: MakeCall, job: Json, reason: str) -> CancelState:

@@ -153,7 +153,7 @@ class ClientMethods:
         - `keep`: how long completed, dead and cancelled items are kept, with results. Default: not at all.
         - `topic`: the new queue has no workers. Its items are copied to the queues that `subscribe`.
         - `strict_order`: an item that has a group is never dead-lettered and never expires. It is retried
-          until it succeeds or is cancelled, and its group waits. Default: false. It needs version 0.8.0.
+          until it succeeds or is cancelled, and its group waits. Default: false.
         """
         durations = {
             "lease_timeout": lease_timeout,

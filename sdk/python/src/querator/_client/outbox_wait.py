@@ -8,7 +8,7 @@ from .._transport.connection import MakeCall
 
 
 async def after_outbox[T](call: MakeCall, calls: Callable[..., Awaitable[T]], *arguments: Any) -> T:
-    """Runs `calls`, and adds `after_outbox` to its first call. A node before 0.6.0 refuses that."""
+    """Runs `calls`, and adds `after_outbox` to its first call."""
     is_first = True
 
     async def waiting(name: str, fields: Json) -> Json:

@@ -8,24 +8,14 @@ from urllib.parse import quote
 
 from .._base import Json
 from .._base.durations import YEAR, Duration, as_text
-from .._base.errors import QueratorError
 from .._transport.connection import Call, MakeCall
-from .flow_control import Flow, keep_pauses, write_flow
+from .flow_control import Flow, write_flow
 
 PutResult = Literal["created", "updated", "unchanged"]
 
-_NOT_IMPLEMENTED = 501
 _TIMEOUT_MAX = timedelta(hours=2_562_047)
 _LONGEST = {"keep": timedelta(days=3650), "lease_timeout": _TIMEOUT_MAX, "expire_timeout": _TIMEOUT_MAX}
 """The settings for which a node accepts more than a year."""
-_PUT_DEFAULTS = {
-    "requested_partitions": 1,
-    "lease_timeout": "1m",
-    "expire_timeout": "720h",
-    "retry_delay": "1s",
-    "retry_delay_max": "1h",
-    "count_retries": True,
-}
 
 
 @dataclass(frozen=True)
@@ -79,7 +69,7 @@ def write_settings(
 
 
 def write_options(drop_expired: bool | None, tags: Mapping[str, str] | None) -> Json:
-    """Like `write_settings`, for the settings that nodes before 0.3.0 do not have."""
+    """Like `write_settings`, for the settings that only `put_queue` and `Tasks` take."""
     fields: Json = {} if drop_expired is None else {"drop_expired": drop_expired}
     if tags is not None:
         fields["tags"] = {"entries": dict(tags)}
@@ -101,53 +91,7 @@ def write_update(info: Json, settings: Json) -> Json:
 async def declare(call: MakeCall, name: str, settings: Json) -> PutResult:
     if settings.get("max_attempts") == 0:
         del settings["count_retries"]  # It has no effect without a limit, so it keeps its value.
-    try:
-        return cast(PutResult, (await call("queues.put", {"queue_name": name, **settings}))["result"])
-    except QueratorError as error:
-        if error.code != _NOT_IMPLEMENTED:
-            raise
-    return await _declare_on_old_node(call, name, settings)
-
-
-async def _declare_on_old_node(call: MakeCall, name: str, settings: Json) -> PutResult:
-    """Querator 0.2 has no `queues.put`, so the client supplies the defaults."""
-
-    create_only = settings.pop("create_only", False)
-
-    async def save(verb: str, fields: Json) -> None:
-        if not await _succeeds(call, verb, fields, "no-dead-queue"):
-            dead = write_create(fields["dead_queue"], _PUT_DEFAULTS)
-            await _succeeds(call, "queues.create", dead, "queue-exists")
-            await call(verb, fields)
-
-    dead_queue = "" if name.endswith("-dead") else f"{name}-dead"
-    try:
-        await save(
-            "queues.create", write_create(name, {**_PUT_DEFAULTS, "dead_queue": dead_queue, **settings})
-        )
-        return "created"
-    except QueratorError as error:
-        if error.reason != "queue-exists" or create_only:
-            raise
-    if not settings:
-        return "unchanged"
-    info = await call("queues.info", {"queue_name": name})
-    if settings.get("dead_queue") == "":
-        settings = {"max_attempts": 0, **settings}
-    if "flow" in settings:
-        settings = {**settings, "flow": keep_pauses(settings["flow"], info)}
-    await save("queues.update", write_update(info, settings))
-    return "updated"
-
-
-async def _succeeds(call: MakeCall, verb: str, fields: Json, expected_reason: str) -> bool:
-    try:
-        await call(verb, fields)
-    except QueratorError as error:
-        if error.reason != expected_reason:
-            raise
-        return False
-    return True
+    return cast(PutResult, (await call("queues.put", {"queue_name": name, **settings}))["result"])
 
 
 def stats_call(name: str) -> Call:

@@ -95,14 +95,7 @@ async def put_fields(call: MakeCall, queue: str, schedule: Schedule) -> Json:
     """Returns the schedule as the node has stored it."""
     fields = _write_schedule(queue, schedule)
     if schedule.paused is None:
-        try:
-            return await call("schedules.put", fields | {"keep_paused": True})
-        except QueratorError as error:
-            if error.code != 455 or "keep_paused" not in str(error):
-                raise
-        # Querator 0.2 does not know that field, so the stored state is read and written back.
-        if (await _stored(call, queue, schedule.name)).get("paused"):
-            fields["paused"] = True
+        fields["keep_paused"] = True
     return await call("schedules.put", fields)
 
 

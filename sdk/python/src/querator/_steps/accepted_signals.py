@@ -52,7 +52,7 @@ async def _write(call: StepCall) -> None:
     journal = call.journal
     with call.attempt.lock:
         signals = journal.unrecorded_signals.copy()
-        is_full = journal.is_full(with_signals=not call.attempt.can_loop)
+        is_full = journal.is_full()
     if signals and not is_full:
         names = list(dict.fromkeys([*_recorded(call), *signals]))[-_NAMED_MAX:]
         await call.outside_rounds().write(ACCEPTED, value=to_json(names), replace=True)

@@ -53,7 +53,7 @@ class StepBatcher:
         self._latest: dict[Partition, deque[asyncio.Future[None]]] = defaultdict(lambda: deque(maxlen=2))
         """Two requests are in flight, so that one travels while the node commits the other."""
         self._paused_until = -math.inf
-        """No batches are sent before this time, because an older node or a proxy has refused one."""
+        """No batches are sent before this time, because a proxy or a node has refused one."""
 
     async def write(self, call: Call, deadline: float, patience: float) -> Json:
         """Like `Connection.repeat`, for a call of `queue.checkpoint`."""

@@ -149,13 +149,8 @@ class Journal:
             self.names.pop(key, None)
         self.rule.forget(finished)
 
-    def is_full(self, with_signals: bool) -> bool:
-        """Before version 0.5.0, a node counts steps and signals together."""
-        count, size = self._written_count, self._written_bytes
-        if with_signals and count < len(self.records):
-            count = len(self.records)
-            size += sum(map(size_of, filter(is_sent, self.records.values())))
-        return count + self.unstored_steps >= RECORDS_MAX or size >= BYTES_MAX
+    def is_full(self) -> bool:
+        return self._written_count + self.unstored_steps >= RECORDS_MAX or self._written_bytes >= BYTES_MAX
 
     def _count(self, record: Json | None, sign: int) -> None:
         if record and not is_sent(record):

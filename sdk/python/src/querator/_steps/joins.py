@@ -15,7 +15,7 @@ from .checkpoints import FRESH, LOOP_PREFIX, ROUND_PREFIX, prefixed, require_nam
 from .policy import require_retired
 from .run_or_replay import repeatable, run_step
 from .step_call import StepCall, resolved
-from .step_values import Codec, fits_node, parameter_type, value_type
+from .step_values import Codec, parameter_type, value_type
 from .wait_order import store_places
 from .waits import begin_wait, end_wait, suspend
 
@@ -85,8 +85,8 @@ async def keep_last_results(call: StepCall) -> None:
     try:
         text = write_value("checkpoint", ended)
     except ValueError:
-        text = ""
-    await call.write(kept, value=text if text and fits_node(call, text) else to_json({"lost": True}), **scope)
+        text = to_json({"lost": True})
+    await call.write(kept, value=text, **scope)
 
 
 def _round_fields(call: StepCall, stored_name: str) -> Json | None:

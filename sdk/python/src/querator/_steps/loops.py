@@ -42,8 +42,6 @@ async def loop(
     _enter(call, Round(call.journal, name, 0, None))
     try:
         await begin(call, name)
-        if not call.attempt.can_loop:
-            call.fail(RuntimeError("item.loop needs Querator 0.5.0 on every node"))
         record = LOOP_PREFIX + name
         stored = call.stored(record) or await call.write(record, value=states.write(initial), round=1)
         while True:

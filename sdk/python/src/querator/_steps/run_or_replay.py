@@ -160,7 +160,7 @@ async def run_step(
 @contextmanager
 def _room_for(call: StepCall, name: str) -> Iterator[None]:
     with call.attempt.lock:
-        is_full = call.journal.is_full(with_signals=not call.attempt.can_loop)
+        is_full = call.journal.is_full()
         call.journal.unstored_steps += 1
     try:
         if is_full:

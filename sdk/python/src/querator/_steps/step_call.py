@@ -283,8 +283,6 @@ class StepCall:
         request = self.request(name, **fields)
         with self.calling_node(name):
             stored = await self.answer(self.attempt.send("queue.checkpoint", request))
-            if stored.get("round", 0) != request.get("round", 0):
-                self.fail(RuntimeError(f"the node has stored {name!r} for another round; is it too old?"))
             if stored.get("value") == fields.get("value"):
                 stored = {**stored, FRESH: True}
             with self.attempt.lock:
@@ -293,7 +291,7 @@ class StepCall:
 
     async def write_diagnosis(self, name: str, record: Json | None) -> None:
         """Stores why the attempt ends. A write that fails must not change how it ends."""
-        if self.stored(name) or not self.journal.is_full(with_signals=not self.attempt.can_loop):
+        if self.stored(name) or not self.journal.is_full():
             request = self.request(name, value=to_json(record), replace=True)
             try:
                 await self.answer(self.attempt.send("queue.checkpoint", request))

@@ -31,8 +31,6 @@ from .step_call import StepCall
 from .unread_rejections import watched
 from .unreadable_jobs import leave_or_warn
 
-_OLD_NODE_BYTES_MAX = 64 << 10
-
 
 def value_type(call: StepCall, function: Callable[..., object], returns: Any = None) -> Any:
     """The type of what `function` returns. It is checked before the function has had an effect."""
@@ -54,10 +52,6 @@ def _annotated(call: StepCall, read: Callable[[Any, bool], Any], function: Calla
         return read(function, call.item._strict)
     except TypeError as error:
         call.reject(str(error))
-
-
-def fits_node(call: StepCall, text: str) -> bool:
-    return call.attempt.can_loop or len(text.encode()) <= _OLD_NODE_BYTES_MAX
 
 
 @dataclass(slots=True)
@@ -91,8 +85,6 @@ class Codec:
                 text = write_value("checkpoint", self.carried | json.loads(text))
         except Exception as error:
             call.reject_unstorable(name, error)
-        if not fits_node(call, text):
-            call.reject_unstorable(name, "a value of more than 64 KiB needs Querator 0.5.0 on every node")
         return text or "null"
 
     def _check(self, value: object, text: str) -> None:

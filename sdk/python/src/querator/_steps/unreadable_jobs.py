@@ -90,7 +90,7 @@ async def _record(call: StepCall, ending: Unreadable) -> Reject | None:
     if ending.if_fresh and not has_steps(stored):
         return ending.if_fresh
     rounds = sum(each.get("round", 0) for name, each in stored.items() if name.startswith(LOOP_PREFIX))
-    # A worker of version 0.5.0 advances a job without clearing the record.
+    # A worker can advance the job and crash before it has cleared the record.
     progress = f"{len(stored.keys() - {UNREADABLE})}/{rounds}"
     earlier, now = call.stored_value(UNREADABLE) or {}, call.attempt.clock()
     since = earlier.get("since") if earlier.get("progress") == progress else None

@@ -15,7 +15,7 @@ from .replay_order import Place, Turns
 from .step_call import StepCall
 
 _BYTES_MAX = 64 << 10
-"""Every version of a node takes a value of this size."""
+"""The record is written again before each step, so it stays far below the limit of a value."""
 
 
 def place_of(call: StepCall, wait: str) -> Place | None:
@@ -51,7 +51,7 @@ async def store_places(call: StepCall) -> None:
     async with turns.recording:
         entries = turns.places
         with call.attempt.lock:
-            is_full = call.journal.is_full(with_signals=not call.attempt.can_loop)
+            is_full = call.journal.is_full()
         if turns.has_new_places and not is_full:
             await call.outside_rounds().write(PLACES, value=to_json(entries), replace=True)
         turns.has_new_places = turns.places is not entries

@@ -219,7 +219,7 @@ async def _read_steps(item: Item[Any], blocking: bool) -> list[Json] | QueratorE
             page = await call.answer(item._attempt.send("queue.checkpoints", request))
         except QueratorError as error:
             item.raise_if_cancelled()
-            if error.code != 400 or error.reason == "too-old":
+            if error.code != 400:
                 raise
             return error
         steps += page.get("items", ())

@@ -37,6 +37,6 @@ async def _require_still_failed(handler: StepCall) -> None:
         await handler.answer(handler.attempt.send("queue.checkpoints", {"of_failed_job": True}))
     except QueratorError as error:
         handler.item.raise_if_cancelled()
-        if error.code != 400 or error.reason == "too-old":
+        if error.code != 400:
             raise
         raise Reject(f"cannot cancel the parts of the failed job: {error}") from error

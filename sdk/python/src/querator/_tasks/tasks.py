@@ -182,7 +182,7 @@ class Tasks:
           inside an argument.
         - `failure_body`: `Reject.failure` also has the body of a response, which is stored with the job.
         - `named_zones`: a `datetime` keeps its `ZoneInfo`, as in `2027-01-01T00:30:00+01:00[Europe/Berlin]`.
-          Only the Python and Java SDKs can read that, since version 0.6.0.
+          Only the Python and Java SDKs can read that.
         """
         retries = self._retries(max_attempts, retry_delay, retry_delay_max)
         if retry_on is not None:

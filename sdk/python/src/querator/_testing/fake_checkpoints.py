@@ -9,7 +9,7 @@ from .._base.errors import QueratorError
 from .._client.node_checks import RefusedError, require
 from .._steps.checkpoints import BYTES_MAX, NAME_BYTES_MAX, RECORDS_MAX, Key, size_of
 
-LEASE_FIELDS = {"has_checkpoints": True, "can_loop": True}
+LEASE_FIELDS = {"has_checkpoints": True}
 """What a node adds to a leased item in a queue with `keep`."""
 
 

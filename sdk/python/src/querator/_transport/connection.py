@@ -142,6 +142,7 @@ class Connection(ABC):
         self._outage = _Outage()
         self._headers = {
             "content-type": "application/json",
+            # Previous release: without `fields=all`, its nodes hide fields and delete a queue that has items.
             "accept": "application/json;fields=all",
             "user-agent": _USER_AGENT,
         }

@@ -29,9 +29,7 @@ _STEP_CALL_SECONDS = 60
 class Lease:
     """An item in a worker's hands. Times are monotonic, so a wrong clock does no harm."""
 
-    def __init__(
-        self, loop: asyncio.AbstractEventLoop, item: Item[Any], left: float, isolated: bool, cancellable: bool
-    ) -> None:
+    def __init__(self, loop: asyncio.AbstractEventLoop, item: Item[Any], left: float, isolated: bool) -> None:
         self.loop = loop
         """The worker's loop."""
         self.item = item
@@ -39,7 +37,6 @@ class Lease:
         """The item as the node sent it, without its payload. A child process reads its item from them."""
         self.isolated = isolated
         """An earlier lease ran out, so the item may crash its worker. It must run without other items."""
-        self.cancellable = cancellable
         """The nodes support cancelling, so the worker can ask them about it."""
         self.arrived_at = time.monotonic()
         self.requested_at = self.arrived_at
@@ -108,8 +105,6 @@ class LeaseKeeper:
         send_step = self._send_step
         for lease in leases:
             lease.item._attempt.send = functools.partial(send_step, lease)
-            if not lease.cancellable:  # Nodes before version 0.4.0 do not report whether a queue has `keep`.
-                lease.item._attempt.keeps_result = True
             self.hold(lease)
 
     def take_for_batches(self, leases: list[Lease]) -> None:
@@ -144,8 +139,6 @@ class LeaseKeeper:
 
     async def ask(self, leases: list[Lease]) -> None:
         """Asks whether leases of one partition are lost or cancelled. The node answers from its memory."""
-        if not any(lease.cancellable for lease in leases):
-            return
         fields = self._fields(leases) | {"check_only": True}
         try:
             answer = await self._connection.send(Call("queue.extend", fields), leases[0].patience)

@@ -21,7 +21,6 @@ from .lease_extension import Lease
 
 CALL_BYTES_MAX = 200_000
 _TRY_SECONDS_MIN = 60
-_UNKNOWN_FIELD = 455
 _NO_TARGETS: frozenset[str] = frozenset()
 _NO_HOLD = nullcontext()
 
@@ -50,16 +49,9 @@ class _Settlement:
 class Settler:
     """Owned by the worker's loop."""
 
-    def __init__(
-        self,
-        connection: Connection,
-        telemetry: Telemetry,
-        refill: Refill,
-        on_refused_hold: Callable[[], None],
-    ) -> None:
+    def __init__(self, connection: Connection, telemetry: Telemetry, refill: Refill) -> None:
         self.holds = Holds()
         self._refill = refill
-        self._on_refused_hold = on_refused_hold
         self._connection = connection
         self._queue = telemetry.queue
         self._telemetry = telemetry
@@ -107,16 +99,7 @@ class Settler:
             await self.holds.until_known(lane.partition)
         fields = {"queue_name": self._queue, "partition": lane.partition, **_fields(lane, written)}
         call = Call(f"queue.{lane.verb}", fields, traceparent, persistent=True)
-        try:
-            gone, cancelled = await self._deliver(call, leases)
-        except QueratorError as error:
-            is_too_old = error.code == _UNKNOWN_FIELD or error.reason == "too-old"
-            if not (lane.hold and is_too_old) or error.outcome == "unknown":
-                raise
-            self._on_refused_hold()
-            del fields["hold"]
-            call = Call(call.name, fields, traceparent, persistent=True)
-            gone, cancelled = await self._deliver(call, leases)
+        gone, cancelled = await self._deliver(call, leases)
         for lease in leases:
             lease.confirmed = lease.item.id not in gone
             if lease.item.id in cancelled and not lease.cancelled:

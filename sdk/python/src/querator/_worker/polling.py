@@ -120,12 +120,12 @@ class Poller:
     def _read(self, answer: Json, began: float) -> list[Lease]:
         self._failures, self._contact.failed_at = 0, -math.inf
         loop, partition = asyncio.get_running_loop(), answer.get("partition", 0)
-        cancellable, leases, waited = answer.get("cancellable", False), [], time.monotonic() - began
+        leases, waited = [], time.monotonic() - began
         unread = min(self._pauses.unread_seconds(), waited)
         for fields in answer.get("items", ()):
             item = self._read_item(self._queue, partition, fields)
             left = max(0, parse(fields["lease_left"]) - unread)
-            lease = Lease(loop, item, left, fields.get("isolated", False), cancellable)
+            lease = Lease(loop, item, left, fields.get("isolated", False))
             lease.requested_at = began
             fields.pop("bytes", None)
             lease.fields = fields

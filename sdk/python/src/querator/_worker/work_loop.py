@@ -5,7 +5,7 @@ import time
 from collections import Counter, deque
 from collections.abc import Collection, Coroutine, Iterable
 from concurrent.futures import Future
-from functools import cache, partial
+from functools import partial
 from typing import Any
 
 from .._base import Json
@@ -44,14 +44,13 @@ class WorkLoop:
         self._plan = plan
         self._counts = counts
         self._connection = AsyncConnection(plan.settings)
-        warn_once = cache(partial(warn, "a node is too old for hold; the items are released without it"))
         self._pauses = Pauses()
         self._sources = {
             each.queue: Source(
                 self._connection,
                 each,
                 self._spawn,
-                Settler(self._connection, each, self._refill, warn_once),
+                Settler(self._connection, each, self._refill),
                 handlers.read_item,
                 self._pauses,
                 takes_batches=bool(plan.batch_size),
