@@ -15,8 +15,8 @@ from .._base.verdicts import GiveBack, Reject, RetryLater, Verdict, verdict_of
 from .._values.payloads import to_json
 from .attempt_state import StepRetry, Suspended
 from .checkpoints import ATTEMPTS_PREFIX, prefixed
-from .earlier_modes import InheritedErrors
 from .error_rules import ErrorRule, Rejected, after_last_attempt
+from .failed_records import FailedRecords
 from .retries import step_delay
 from .thread_steps import STRAY, enter, note_error, require_none_skipped
 
@@ -36,7 +36,7 @@ class _FailedStep(NamedTuple):
 class StepErrors(ErrorRule):
     def __init__(self) -> None:
         self._failed: list[_FailedStep] = []
-        self._inherited = InheritedErrors()
+        self._inherited = FailedRecords()
 
     async def execute(
         self, step: RunningStep, function: Callable[[], object], attempts: int | None

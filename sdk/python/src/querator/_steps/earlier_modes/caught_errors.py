@@ -16,8 +16,9 @@ from ..._base.strictness import warn_once
 from ..._base.verdicts import GiveBack, Reject
 from ..._values.payloads import to_json
 from ..checkpoints import prefixed
+from ..failed_records import read_error
 from .branches import Branch
-from .error_copies import read_error, write_error
+from .error_copies import write_error
 from .state import State, StepError
 
 if TYPE_CHECKING:
