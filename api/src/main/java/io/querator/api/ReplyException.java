@@ -61,7 +61,7 @@ public class ReplyException extends RuntimeException {
 
   /// Returns the machine-readable reason, or empty if the error has none.
   public Optional<RefusalCode> why() {
-    return RefusalCode.of(details, text());
+    return RefusalCode.of(details);
   }
 
   /// Whether the client may be told to retry. That includes the report of a deleted queue, because

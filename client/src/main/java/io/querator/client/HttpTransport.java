@@ -210,12 +210,11 @@ final class HttpTransport {
     Answer answer = new Answer(status, reply.getMessage(), reply.getDetailsMap(), true);
     return switch (ReplyCode.of(status).orElse(ReplyCode.INTERNAL_SERVICE_ERROR)) {
       case RETRY_REQUEST -> {
-        // Older servers report no outcome, so assume that the call may have been executed.
         String outcome = reply.getDetailsOrDefault(Outcome.DETAIL, Outcome.UNKNOWN.text());
         yield new Failure<>(Kind.BUSY, answer, Outcome.of(outcome).orElse(Outcome.UNKNOWN), null);
       }
       case REQUEST_FAILED -> {
-        Optional<RefusalCode> why = RefusalCode.of(reply.getDetailsMap(), reply.getMessage());
+        Optional<RefusalCode> why = RefusalCode.of(reply.getDetailsMap());
         Kind kind = why.equals(Optional.of(RefusalCode.STOPPING)) ? Kind.BUSY : Kind.FINAL;
         yield new Failure<>(kind, answer, Outcome.NOT_EXECUTED, null);
       }

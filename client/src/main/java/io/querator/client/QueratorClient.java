@@ -482,14 +482,7 @@ public final class QueratorClient implements AutoCloseable {
   /// existing queue. Call it at every start. By default, a failing item gets ten attempts with
   /// exponential back-off, and then moves to the queue `NAME-dead`.
   public QueuesPutResponse putQueue(QueuesPutRequest request) {
-    try {
-      return call(Call.QUEUES_PUT, request);
-    } catch (QueratorException e) {
-      if (e.code() != ReplyCode.NOT_IMPLEMENTED.code()) {
-        throw e;
-      }
-      return new PutQueueFallback(this).put(request);
-    }
+    return call(Call.QUEUES_PUT, request);
   }
 
   /// Reports what a series of put calls would change, and changes nothing.

@@ -90,7 +90,7 @@ public final class QueratorException extends RuntimeException {
 
   /// Why the last answer refused the call; empty if it names no reason.
   public Optional<RefusalCode> refusal() {
-    return RefusalCode.of(details, requireNonNullElse(getMessage(), ""));
+    return RefusalCode.of(details);
   }
 
   /// Whether the last answer refused the call for this reason.

@@ -11,8 +11,7 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
 
-/// What a `queues.put` request means in terms of a queue's settings. Nodes use it, and so does the
-/// client when a node is too old for that call.
+/// What a `queues.put` request means in terms of a queue's settings. Nodes and fakes use it.
 public record QueueDeclaration(QueuesPutRequest request) {
 
   public static final QueuesPutResponse CREATED = result("created");

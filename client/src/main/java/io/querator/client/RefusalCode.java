@@ -1,52 +1,48 @@
 package io.querator.client;
 
-import static java.util.Objects.requireNonNull;
-
 import java.util.Arrays;
 import java.util.Map;
 import java.util.Optional;
-import java.util.regex.Pattern;
-import org.jspecify.annotations.Nullable;
 
 /// The machine-readable reason why a request failed. Programs should check it instead of the
 /// message. It is in the details of every 401, 403 and 454 response, of a 453 caused by a shutdown,
 /// and of the 400 responses that a program can act on.
 public enum RefusalCode {
   /// No items became available before the lease call timed out.
-  NO_ITEMS("no-items", "request timeout; no items"),
+  NO_ITEMS("no-items"),
   /// The request timed out before it was finished.
-  NOT_FINISHED("not-finished", "request timeout; the request"),
+  NOT_FINISHED("not-finished"),
   /// The node is at its capacity.
-  OVERLOADED("overloaded", "queue is overloaded;"),
+  OVERLOADED("overloaded"),
   /// The partition cannot be served now, as when its storage is down.
-  FAILING("failing", "partition not available;"),
+  FAILING("failing"),
   /// The partition is moving to another node.
-  MOVED("moved", "partition not found;"),
+  MOVED("moved"),
   /// The node is not ready for requests yet.
-  STARTING("starting", "service is starting;"),
+  STARTING("starting"),
   /// The node is shutting down.
-  STOPPING("stopping", "service is shutting down"),
+  STOPPING("stopping"),
   /// The queue has been deleted.
-  DELETED("deleted", "queue is shutting down"),
+  DELETED("deleted"),
   /// The database with the queue definitions is down, or a concurrent change caused a conflict.
-  UNAVAILABLE("unavailable", "internal error,"),
+  UNAVAILABLE("unavailable"),
   /// The queue is paused for producers.
-  PAUSED("paused", "queue is paused"),
+  PAUSED("paused"),
   /// The cluster currently has no leader.
-  NO_LEADER("no-leader", "cluster has no leader;"),
+  NO_LEADER("no-leader"),
   /// The queue's namespace has reached its quota.
-  QUOTA("quota", "namespace quota exceeded;"),
+  QUOTA("quota"),
   /// There is no queue of that name.
-  NO_QUEUE("no-queue", "queue does not exist"),
+  NO_QUEUE("no-queue"),
   /// The specified dead-letter queue does not exist.
-  NO_DEAD_QUEUE("no-dead-queue", "dead_queue does not exist"),
+  NO_DEAD_QUEUE("no-dead-queue"),
   /// The target queue for follow-ups, parts or copies does not exist.
   NO_TARGET("no-target"),
 
   /// A queue of that name exists already.
-  QUEUE_EXISTS("queue-exists", "invalid queue; '"),
+  QUEUE_EXISTS("queue-exists"),
   /// Another lease call with this client id waits on the queue.
-  DUPLICATE_CLIENT("duplicate-client", "duplicate client id"),
+  DUPLICATE_CLIENT("duplicate-client"),
   /// The setting `push.allow` does not allow the address of a push URL.
   ADDRESS_REFUSED("address-refused"),
   /// The header `Authorization` holds no API key.
@@ -68,12 +64,11 @@ public enum RefusalCode {
   /// A node of the cluster runs a version that does not support the request.
   TOO_OLD("too-old"),
   /// The queue has no item with this id or alias.
-  NO_ITEM(
-      "no-item", "invalid (storage id|alias); '.*' does not exist|alias is invalid; no item has"),
+  NO_ITEM("no-item"),
   /// The item exists, but is not leased.
-  NOT_LEASED("not-leased", "item\\(s\\) cannot be \\w+; '.*' is not marked as leased"),
+  NOT_LEASED("not-leased"),
   /// The call needs a queue with `keep`.
-  NO_KEEP("no-keep", "queue keeps nothing"),
+  NO_KEEP("no-keep"),
   /// The queue's `updated_at` differs from the request's `if_updated_at`.
   CHANGED("changed");
 
@@ -81,17 +76,9 @@ public enum RefusalCode {
   public static final String DETAIL = "reason";
 
   private final String text;
-  private final @Nullable Pattern beginning;
 
   RefusalCode(String text) {
-    this(text, null);
-  }
-
-  /// @param beginning a pattern for the start of the message, for nodes that are older than the
-  ///   code
-  RefusalCode(String text, @Nullable String beginning) {
-    this.text = requireNonNull(text, "text");
-    this.beginning = beginning == null ? null : Pattern.compile(beginning, Pattern.DOTALL);
+    this.text = text;
   }
 
   /// Returns the name that responses use for this code.
@@ -100,14 +87,8 @@ public enum RefusalCode {
   }
 
   /// Returns the code of a response, or empty if it has none or this version does not know it.
-  public static Optional<RefusalCode> of(Map<String, String> details, String message) {
+  public static Optional<RefusalCode> of(Map<String, String> details) {
     String given = details.get(DETAIL);
-    return Arrays.stream(values())
-        .filter(code -> given == null ? code.begins(message) : code.text.equals(given))
-        .findFirst();
-  }
-
-  private boolean begins(String message) {
-    return beginning != null && beginning.matcher(message).lookingAt();
+    return Arrays.stream(values()).filter(code -> code.text.equals(given)).findFirst();
   }
 }

@@ -16,7 +16,6 @@
 /// - The API's calls, limits and permissions: `Call`, `BodyLimit`, `Limits`, `Permission`
 /// - Texts and warnings: `Text`, `Nearest`, `Warnings`
 /// - Trace context: `TraceParent`
-/// - Kept for programs that were written for version 0.4.0: `JobFields`, `NewFields`
 ///
 /// # Transport
 ///
@@ -31,7 +30,7 @@
 /// # Client
 ///
 /// - The API calls: `QueratorClient`
-/// - Declares queues: `QueueDeclaration`, `PutQueueFallback`
+/// - Declares queues: `QueueDeclaration`
 /// - Fields of the SQS API: `MessageId`, `SqsFields`
 @NullMarked
 package io.querator.client;

@@ -10,7 +10,6 @@ import io.querator.client.work.Strictness;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
-import java.util.Map;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -32,14 +31,6 @@ final class AliasHandlesTest {
       tasks.jobByAlias(TaskQueue.named("q").task("order", Order.class), "a");
 
   AliasHandlesTest() throws IOException {}
-
-  @Test
-  void failsWhileANodeIsTooOld() {
-    node.refuses(400, "too old", Map.of(RefusalCode.DETAIL, RefusalCode.TOO_OLD.text()));
-
-    assertThatThrownBy(job::cancel).hasMessage("too old");
-    assertThat(node.received()).hasSize(1);
-  }
 
   @Test
   void reportsAHeldOutboxAlthoughTheLastAttemptTimesOut() {

@@ -204,7 +204,8 @@ class QueratorClientTest {
 
   @Test
   void leasesNothingIfNothingCameInTime() {
-    node.refuses(454, "request timeout; no items are in the queue, try again");
+    node.refuses(
+        454, "request timeout; no items are in the queue, try again", Map.of("reason", "no-items"));
 
     QueueLeaseResponse response = client.lease(LEASE);
 

@@ -290,7 +290,7 @@ class RepetitionTest {
 
   @Test
   void repeatsWhileTheServiceIsShuttingDown() {
-    node.refuses(453, "service is shutting down")
+    node.refuses(453, "service is shutting down", Map.of("reason", "stopping"))
         .answers(QueueLeaseResponse.newBuilder().setPartition(3).build());
 
     assertThat(client.lease(LEASE).getPartition()).isEqualTo(3);
@@ -298,7 +298,7 @@ class RepetitionTest {
 
   @Test
   void doesNotRepeatWhileAQueueIsShuttingDown() {
-    node.refuses(453, "queue is shutting down");
+    node.refuses(453, "queue is shutting down", Map.of("reason", "deleted"));
 
     assertThat(thrownBy(() -> client.lease(LEASE)).code()).isEqualTo(453);
 

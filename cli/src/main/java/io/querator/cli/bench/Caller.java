@@ -82,8 +82,7 @@ final class Caller {
       return false;
     }
     Reply reply = codec.refusal(answer.body());
-    return RefusalCode.of(reply.getDetailsMap(), reply.getMessage())
-        .equals(Optional.of(RefusalCode.NO_ITEMS));
+    return RefusalCode.of(reply.getDetailsMap()).equals(Optional.of(RefusalCode.NO_ITEMS));
   }
 
   private Answer post(Timed kind, byte[] body) throws IOException {

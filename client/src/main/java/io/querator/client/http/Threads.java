@@ -4,14 +4,6 @@ package io.querator.client.http;
 public final class Threads {
   private Threads() {}
 
-  /// Remains because earlier versions have published it.
-  ///
-  /// @deprecated use [Thread#isVirtual()]
-  @Deprecated
-  public static boolean isVirtual(Thread thread) {
-    return thread.isVirtual();
-  }
-
   /// Returns an unstarted daemon thread. It inherits no thread-local values, because it outlives
   /// the request or item that happened to cause its creation.
   public static Thread daemon(String name, Runnable task) {

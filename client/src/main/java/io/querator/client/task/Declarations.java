@@ -169,7 +169,7 @@ record Declarations(QueratorClient client, TaskRules rules) {
       putSchedule(resumes ? wanted.setPaused(false) : wanted, before);
       return;
     }
-    // Version 0.4.0 declared its schedules without a note.
+    // A stored schedule without a note may also have been declared by a task.
     if (before == null
         || before.getPaused()
         || !(hasTaskNote(before) || before.getNote().isEmpty())) {

@@ -31,19 +31,8 @@ public enum JobPhase {
   UNRECOGNIZED;
 
   static JobPhase of(JobState state, StorageItem item) {
-    if (!item.getPhase().isEmpty()) {
-      return named(item.getPhase());
-    }
-    // Nodes before version 0.5.0 send no phase.
-    return switch (state) {
-      case WAITING -> item.hasRetryAt() ? RETRYING : WAITING;
-      case SCHEDULED -> item.hasRetryAt() ? RETRYING : DELAYED;
-      case REDRIVEN -> REDRIVING;
-      default -> named(state.name());
-    };
-  }
-
-  private static JobPhase named(String name) {
+    // A job that is gone has no item.
+    String name = item.getPhase().isEmpty() ? state.name() : item.getPhase();
     return Arrays.stream(values())
         .filter(phase -> phase.name().equalsIgnoreCase(name))
         .findFirst()

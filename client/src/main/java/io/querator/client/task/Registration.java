@@ -88,8 +88,6 @@ final class Registration {
                       "{kind: %s, final: %s}"
                           .formatted(ChangeLog.quote(one.getKind()), one.getFinal()))
                   .collect(joining(", ", "[", "]"));
-    } else if (refusal.is(RefusalCode.TOO_OLD)) {
-      message += "; failure handlers need Querator 0.5.0 on every node";
     }
     return new IllegalStateException(message, refusal);
   }

@@ -36,7 +36,7 @@ public final class TaskQueue {
   }
 
   /// Turns on `strict_order`, with which a job that has a group never dies. It is retried until it
-  /// succeeds or is cancelled, and its group waits meanwhile. Needs Querator 0.8.0 on every node.
+  /// succeeds or is cancelled, and its group waits meanwhile.
   public TaskQueue strictOrder() {
     return settings(queue -> queue.setStrictOrder(true));
   }

@@ -206,9 +206,11 @@ final class FakeCalls implements LocalCalls {
   }
 
   private Reply createQueue(QueueInfo info) {
-    ProduceChecks.require(
-        !jobs.queues.containsKey(info.getQueueName()),
-        "invalid queue; '" + info.getQueueName() + "' already exists");
+    if (jobs.queues.containsKey(info.getQueueName())) {
+      throw new QueratorException(
+          "invalid queue; '" + info.getQueueName() + "' already exists",
+          Map.of(RefusalCode.DETAIL, RefusalCode.QUEUE_EXISTS.text()));
+    }
     return declare(info, info.getFailureHandlersList());
   }
 

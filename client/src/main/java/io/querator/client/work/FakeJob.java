@@ -238,7 +238,6 @@ final class FakeJob implements JobStore {
       if (jobs.queue(queue).keeps()) {
         leased
             .setHasCheckpoints(hasCheckpoints())
-            .setCanLoop(true)
             .setLastAttempt(jobs.queue(queue).isLastAttempt(item.getAttempts()));
       }
       return Item.of(seenAs, 0, leased.build(), this);

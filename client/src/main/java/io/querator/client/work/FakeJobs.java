@@ -5,6 +5,7 @@ import io.querator.client.Limits;
 import io.querator.client.Nearest;
 import io.querator.client.QueratorClient;
 import io.querator.client.QueratorException;
+import io.querator.client.RefusalCode;
 import io.querator.client.message.Checkpoint;
 import io.querator.client.message.QueueLeaseItem;
 import io.querator.client.message.QueuePartCounts;
@@ -54,7 +55,8 @@ final class FakeJobs {
               .map(near -> "did you mean '" + near + "'?")
               .orElse("declare it with putQueue");
       throw new QueratorException(
-          "queue does not exist; no such queue named '" + name + "'", Map.of("advice", advice));
+          "queue does not exist; no such queue named '" + name + "'",
+          Map.of(RefusalCode.DETAIL, RefusalCode.NO_QUEUE.text(), "advice", advice));
     }
     return create(name);
   }

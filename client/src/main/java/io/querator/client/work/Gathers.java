@@ -1,5 +1,6 @@
 package io.querator.client.work;
 
+import io.querator.client.Limits;
 import io.querator.client.QueratorException;
 import io.querator.client.Text;
 import io.querator.client.message.QueuePart;
@@ -170,7 +171,7 @@ final class Gathers {
     int bytes = Json.text(copy).length();
     for (Parts.Part part : parts) {
       bytes += Text.utf8Bytes(Json.text(List.of(part.resultText(), part.origin())));
-      if (bytes > records.valueBytesMax()) {
+      if (bytes > Limits.STEP_BYTES_MAX) {
         return Map.of("lost", true);
       }
       results.add(part.resultText());

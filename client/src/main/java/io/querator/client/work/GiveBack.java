@@ -29,8 +29,7 @@ public final class GiveBack extends Verdict {
   /// that time, from a second to an hour. Use it with [RetryAfter] when a service answers 429. The
   /// worker also releases the items of that partition that it has not started.
   ///
-  /// The hold ends early if the partition moves to another node, or if its owner restarts. If a
-  /// node is older than 0.8.0, the worker logs a warning, and releases the item without the hold.
+  /// The hold ends early if the partition moves to another node, or if its owner restarts.
   public static GiveBack holding(Duration delay) {
     boolean tooShort = !delay.isNegative() && delay.compareTo(Limits.HOLD_MIN) < 0;
     return new GiveBack(tooShort ? Limits.HOLD_MIN : delay, true);

@@ -157,9 +157,6 @@ final class Loops {
   }
 
   private Checkpoint start(String what, Definition<?, ?> loop) {
-    if (!attempt.leased.getCanLoop()) {
-      throw attempt.fail(new IllegalStateException("item.loop needs Querator 0.5.0 on every node"));
-    }
     StoredValues.checkType(attempt, what, loop.state());
     StoredValues.checkType(attempt, what, loop.result());
     return records.write(

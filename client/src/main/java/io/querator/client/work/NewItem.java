@@ -208,8 +208,8 @@ public final class NewItem {
   }
 
   /// Makes a [duplicate][#uniqueKey] that has begun its workflow count as running, even while it
-  /// waits for a signal or sleeps. It is then not replaced, and this item runs after it. This needs
-  /// nodes of version 0.5.0. Strict tasks enqueue their unique jobs with true by default.
+  /// waits for a signal or sleeps. It is then not replaced, and this item runs after it. Strict
+  /// tasks enqueue their unique jobs with true by default.
   public NewItem protectStarted(boolean value) {
     return with(message.toBuilder().setProtectStarted(value));
   }

@@ -3,10 +3,8 @@ package io.querator.client.work;
 import com.google.protobuf.Message;
 import io.querator.client.Call;
 import io.querator.client.GoDuration;
-import io.querator.client.Outcome;
 import io.querator.client.QueratorClient;
 import io.querator.client.QueratorException;
-import io.querator.client.RefusalCode;
 import io.querator.client.ReplyCode;
 import io.querator.client.message.QueueCompleteRequest;
 import io.querator.client.message.QueueExtendRequest;
@@ -22,19 +20,15 @@ import io.querator.client.message.Reply;
 import java.time.Duration;
 import java.util.List;
 import java.util.Set;
-import java.util.concurrent.atomic.AtomicBoolean;
 
 /// The calls of a worker, with their spans. Each blocks, and throws [QueratorException] if it
 /// fails.
-///
-/// @param warnedOfHold shared by the worker's queues
 record QueueCalls(
     QueratorClient client,
     Telemetry telemetry,
     String queue,
     QueueTimes.Cache times,
-    StepBatcher steps,
-    AtomicBoolean warnedOfHold) {
+    StepBatcher steps) {
   /// The ids of the items whose outcomes a node has not applied.
   ///
   /// @param gone the items that were no longer leased
@@ -171,26 +165,15 @@ record QueueCalls(
 
   private Reply release(Batch batch) {
     Release options = batch.items().get(0).release();
-    QueueReleaseRequest.Builder request =
+    QueueReleaseRequest request =
         QueueReleaseRequest.newBuilder()
             .setQueueName(queue)
             .setPartition(batch.partition())
             .addAllIds(batch.ids())
-            .setDelay(options.delay());
-    if (!options.hold().isEmpty()) {
-      try {
-        return traced(
-            "release", batch, Call.QUEUE_RELEASE, request.clone().setHold(options.hold()).build());
-      } catch (QueratorException e) {
-        if (!e.is(RefusalCode.TOO_OLD) || e.outcome() == Outcome.UNKNOWN) {
-          throw e;
-        }
-        if (warnedOfHold.compareAndSet(false, true)) {
-          Log.warn("a node is too old for hold; the items are released without it", queue);
-        }
-      }
-    }
-    return traced("release", batch, Call.QUEUE_RELEASE, request.build());
+            .setDelay(options.delay())
+            .setHold(options.hold())
+            .build();
+    return traced("release", batch, Call.QUEUE_RELEASE, request);
   }
 
   private <Q extends Message, A extends Message> A traced(

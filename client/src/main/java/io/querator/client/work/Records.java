@@ -19,7 +19,6 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.Predicate;
-import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /// Reads, caches and writes the checkpoints of one [Attempt]. Thread-safe.
@@ -31,13 +30,9 @@ final class Records {
   static final int COUNT_MAX = 10_000;
   static final int TOTAL_BYTES_MAX = 16 << 20;
 
-  /// Before Querator 0.5.0, this was also the limit of a step's value.
   static final int SIGNAL_BYTES_MAX = 65_536;
 
   private static final Duration WRITE_PAUSE = Duration.ofMillis(200);
-
-  /// How a node before 0.6.0, which sends no `details.limit`, refuses a checkpoint over a limit.
-  private static final Pattern EXCEEDS_LIMIT = Pattern.compile("(name|value) is invalid;");
 
   final Trail trail = new Trail();
 
@@ -131,10 +126,6 @@ final class Records {
     return count + running >= COUNT_MAX || bytes >= TOTAL_BYTES_MAX;
   }
 
-  int valueBytesMax() {
-    return attempt.leased.getCanLoop() ? Limits.STEP_BYTES_MAX : SIGNAL_BYTES_MAX;
-  }
-
   boolean isLoaded() {
     return loaded;
   }
@@ -186,8 +177,8 @@ final class Records {
   }
 
   private void account(@Nullable Checkpoint checkpoint, int sign) {
-    // Signals have their own allowance only on nodes that support loops.
-    if (checkpoint != null && !(isSent(checkpoint) && attempt.leased.getCanLoop())) {
+    // Signals have their own allowance.
+    if (checkpoint != null && !isSent(checkpoint)) {
       count += sign;
       bytes += (long) sign * Text.utf8Bytes(checkpoint.getValue());
       assert count >= 0 && bytes >= 0 : "a record was subtracted twice";
@@ -210,7 +201,9 @@ final class Records {
     try {
       String json = values.storedText(value, attempt.rules.namedZones());
       return Outputs.storable(
-          "a value", carried.isEmpty() ? json : JsonFields.merge(json, carried), valueBytesMax());
+          "a value",
+          carried.isEmpty() ? json : JsonFields.merge(json, carried),
+          Limits.STEP_BYTES_MAX);
     } catch (RuntimeException e) {
       throw unstorable(name, e);
     }
@@ -251,11 +244,7 @@ final class Records {
       }
       return checkpoint;
     } catch (QueratorException e) {
-      boolean exceedsLimit =
-          e.details().containsKey("limit")
-              || (e.isFromNode()
-                  && EXCEEDS_LIMIT.matcher(String.valueOf(e.getMessage())).lookingAt());
-      throw exceedsLimit ? unstorable(request.getName(), e) : attempt.fail(e);
+      throw e.details().containsKey("limit") ? unstorable(request.getName(), e) : attempt.fail(e);
     } catch (RuntimeException e) {
       throw attempt.fail(e);
     }

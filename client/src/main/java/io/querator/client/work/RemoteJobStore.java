@@ -2,7 +2,6 @@ package io.querator.client.work;
 
 import io.querator.client.QueratorClient;
 import io.querator.client.QueratorException;
-import io.querator.client.RefusalCode;
 import io.querator.client.ReplyCode;
 import io.querator.client.message.Checkpoint;
 import io.querator.client.message.QueueCheckpointRequest;
@@ -45,9 +44,7 @@ record RemoteJobStore(
     try {
       return list(true);
     } catch (QueratorException e) {
-      if (e.isFromNode()
-          && e.code() == ReplyCode.BAD_REQUEST.code()
-          && !e.is(RefusalCode.TOO_OLD)) {
+      if (e.isFromNode() && e.code() == ReplyCode.BAD_REQUEST.code()) {
         throw new GoneException(e.getMessage());
       }
       throw e;

@@ -35,7 +35,7 @@ final class StepBatcher {
   private final Duration waitMax;
   private final Map<Integer, Lane> lanes = new ConcurrentHashMap<>();
 
-  /// No batches are sent before this time, because an older node or a proxy has refused one.
+  /// No batches are sent before this time, because a proxy has refused one.
   private volatile long pausedUntil;
 
   StepBatcher(QueratorClient client) {

@@ -682,7 +682,6 @@ public final class Worker implements AutoCloseable {
     ///   single items, prefetching or middleware
     public Worker build() {
       checkBatching();
-      AtomicBoolean warnedOfHold = new AtomicBoolean();
       OpenTelemetry chosen = openTelemetry == null ? Telemetry.global() : openTelemetry;
       List<QueueCalls> calls = new ArrayList<>();
       for (String queue : queues) {
@@ -694,8 +693,7 @@ public final class Worker implements AutoCloseable {
                 telemetry,
                 queue,
                 new QueueTimes.Cache(client, queue, assumed),
-                new StepBatcher(client),
-                warnedOfHold));
+                new StepBatcher(client)));
       }
       return new Worker(
           new Queues(calls),

@@ -33,7 +33,6 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
@@ -417,14 +416,8 @@ final class FailureHandlersTest extends WorkflowFixture {
         .hasMessageMatching("cannot register the failure handlers .*keep.*");
   }
 
-  @ParameterizedTest
-  @CsvSource(
-      delimiter = '|',
-      value = {
-        "403 | no-permission | apply: failure_handlers: [{kind: \"workflow\", final: true}]",
-        "400 | too-old | 0.5.0 on every node"
-      })
-  void writesOnlyTheHandlersThatDifferAndFailsIfItCannot(int code, String reason, String advice) {
+  @Test
+  void writesOnlyTheHandlersThatDifferAndFailsIfItCannot() {
     worker(item -> {}, false, (failed, item) -> {});
     LocalCalls refusing =
         new LocalCalls() {
@@ -434,9 +427,9 @@ final class FailureHandlersTest extends WorkflowFixture {
             if (request instanceof QueuesPutRequest put && put.getFailureHandlersCount() > 0) {
               throw new RefusedException(
                   Reply.newBuilder()
-                      .setCode(code)
+                      .setCode(403)
                       .setMessage("no")
-                      .putDetails("reason", reason)
+                      .putDetails("reason", "no-permission")
                       .build());
             }
             return node.client().call(call, request, timeout);
@@ -450,7 +443,7 @@ final class FailureHandlersTest extends WorkflowFixture {
       restricted.worker().onFailure(WORKFLOW, (failed, item) -> {}).build().close();
 
       assertThatThrownBy(restricted.worker().onFailureFinal(WORKFLOW, (failed, item) -> {})::build)
-          .hasMessageContaining(advice);
+          .hasMessageContaining("apply: failure_handlers: [{kind: \"workflow\", final: true}]");
     }
   }
 }

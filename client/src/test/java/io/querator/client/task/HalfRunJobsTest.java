@@ -4,7 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.querator.client.message.QueueRedriveRequest;
 import io.querator.client.message.QueuesPutRequest;
-import io.querator.client.message.StorageItem;
 import io.querator.client.work.NewItem;
 import io.querator.client.work.Reject;
 import io.querator.client.work.Worker;
@@ -82,16 +81,6 @@ final class HalfRunJobsTest extends WorkflowFixture {
       effects.add(item.waitFor("approval", Integer.class));
     });
     assertCompleted("reserve", 7);
-  }
-
-  @Test
-  void derivesThePhaseOnAnOlderNode() {
-    StorageItem.Builder item = StorageItem.newBuilder();
-    assertThat(JobPhase.of(JobState.SCHEDULED, item.build())).isEqualTo(JobPhase.DELAYED);
-    assertThat(JobPhase.of(JobState.SLEEPING, item.build())).isEqualTo(JobPhase.SLEEPING);
-
-    item.getRetryAtBuilder().setSeconds(1);
-    assertThat(JobPhase.of(JobState.WAITING, item.build())).isEqualTo(JobPhase.RETRYING);
   }
 
   @ParameterizedTest

@@ -12,7 +12,6 @@ import io.opentelemetry.sdk.trace.SdkTracerProvider;
 import io.opentelemetry.sdk.trace.data.SpanData;
 import io.opentelemetry.sdk.trace.export.SimpleSpanProcessor;
 import io.querator.client.Call;
-import io.querator.client.RefusalCode;
 import io.querator.client.message.QueueExtendResponse;
 import io.querator.client.message.QueueInfo;
 import io.querator.client.message.QueueLeaseItem;
@@ -225,17 +224,6 @@ final class BatchesTest {
     assertThat(completed()).containsExactly("a");
     assertThat(node.take(Call.QUEUE_RETRY).succeed().getItemsCount()).isOne();
     assertThat(released()).containsExactly("b", "reject");
-  }
-
-  @Test
-  void releasesWithoutTheHoldIfANodeIsTooOld() throws Exception {
-    Worker worker = startWith(worker(10, Duration.ZERO).maxItems(1), items("hold"));
-
-    node.take(Call.QUEUE_RELEASE).refuse(400, RefusalCode.TOO_OLD);
-    QueueReleaseRequest again = node.take(Call.QUEUE_RELEASE).succeed();
-
-    assertThat(again.getDelay() + " " + again.getHold()).isEqualTo("2h0m0s ");
-    assertThat(worker.await()).isEqualTo(new Summary(0, 0, 1, 0, 0));
   }
 
   @Test

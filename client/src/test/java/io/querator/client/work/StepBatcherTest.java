@@ -5,7 +5,6 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
 import io.querator.client.Call;
-import io.querator.client.RefusalCode;
 import io.querator.client.message.Checkpoint;
 import io.querator.client.message.QueueCheckpointBatchRequest;
 import io.querator.client.message.QueueCheckpointBatchResponse;
@@ -22,8 +21,6 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
 
 @Timeout(120)
 final class StepBatcherTest {
@@ -63,17 +60,12 @@ final class StepBatcherTest {
     assertThatThrownBy(() -> valueOf("a")).hasMessageContaining("interrupted");
   }
 
-  @ParameterizedTest
-  @ValueSource(strings = {"older node", "mixed cluster", "proxy"})
-  void sendsNoBatchesForAMinuteAfterARefusal(String refuser) throws Exception {
+  @Test
+  void sendsNoBatchesForAMinuteAfterARefusal() throws Exception {
     startBatch();
     Asked<QueueCheckpointBatchRequest> batch = node.take(Call.QUEUE_CHECKPOINT_BATCH);
 
-    switch (refuser) {
-      case "older node" -> batch.refuse(501, "no such method");
-      case "mixed cluster" -> batch.refuse(400, RefusalCode.TOO_OLD);
-      default -> batch.refuseAsProxy(403);
-    }
+    batch.refuseAsProxy(403);
     store(node.take(Call.QUEUE_CHECKPOINT));
     store(node.take(Call.QUEUE_CHECKPOINT));
 

@@ -39,18 +39,21 @@ final class SteppedNode implements AutoCloseable {
     }
 
     Q refuse(int code, String message) throws IOException {
-      return send(code, Reply.newBuilder().setCode(code).setMessage(message).build());
+      return refuse(code, message, Map.of());
+    }
+
+    Q refuse(int code, String message, Map<String, String> details) throws IOException {
+      return send(
+          code,
+          Reply.newBuilder().setCode(code).setMessage(message).putAllDetails(details).build());
     }
 
     Q refuse(int code, RefusalCode reason) throws IOException {
-      Reply.Builder reply = Reply.newBuilder().setCode(code).setMessage(reason.text());
-      return send(code, reply.putDetails(RefusalCode.DETAIL, reason.text()).build());
+      return refuse(code, reason.text(), Map.of(RefusalCode.DETAIL, reason.text()));
     }
 
     Q refuseAsNotLeased(String id) throws IOException {
-      return send(
-          400,
-          Reply.newBuilder().setCode(400).setMessage("not leased").putDetails("ids", id).build());
+      return refuse(400, "not leased", Map.of("ids", id));
     }
 
     Q refuseAsProxy(int status) throws IOException {

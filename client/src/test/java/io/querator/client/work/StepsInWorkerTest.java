@@ -19,7 +19,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
-/// Steps in a real worker, whose node answers as Querator 0.4.0 does.
+/// What a real worker logs about its steps.
 @Timeout(value = 60, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
 @Tag("slow")
 final class StepsInWorkerTest {
@@ -42,22 +42,6 @@ final class StepsInWorkerTest {
       node.take(Call.QUEUE_LEASE).answer(fresh.build());
       return node.take(Call.QUEUE_RETRY).succeed().getItems(0).getError();
     }
-  }
-
-  @Test
-  void startsNoLoopOnAnOldNode() throws Exception {
-    String error =
-        errorOf(item ->
-            item.loop(
-                "l",
-                Integer.class,
-                0,
-                Integer.class,
-                (_, _) -> {
-                  throw new Reject("the round has run");
-                }));
-
-    assertThat(error).contains("needs Querator 0.5.0");
   }
 
   @Test

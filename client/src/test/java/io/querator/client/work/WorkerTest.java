@@ -448,8 +448,9 @@ final class WorkerTest {
   void waitsForItsQueueButEndsWhenItsKeyIsRefused() throws Exception {
     Worker worker = start(worker());
 
-    node.take(Call.QUEUE_LEASE).refuse(400, "queue does not exist; no such queue named 'q'");
-    String first = node.take(Call.QUEUE_LEASE).refuse(400, "duplicate client id; …").getClientId();
+    node.take(Call.QUEUE_LEASE).refuse(400, RefusalCode.NO_QUEUE);
+    String first =
+        node.take(Call.QUEUE_LEASE).refuse(400, RefusalCode.DUPLICATE_CLIENT).getClientId();
     String second = node.take(Call.QUEUE_LEASE).refuse(401, "unknown key").getClientId();
 
     assertThatThrownBy(worker::await)
@@ -727,19 +728,19 @@ final class WorkerTest {
 
   @ParameterizedTest
   @CsvSource({
-    "400, value is invalid; too large, true",
-    "400, queue keeps nothing, false",
-    "403, access denied, false",
-    "455, unknown field, false"
+    "400, limit, true",
+    "400, field, false",
+    "403, permission, false",
+    "455, field, false"
   })
-  void rejectsAJobOnlyIfItsCheckpointExceedsALimit(int code, String message, boolean rejected)
+  void rejectsAJobOnlyIfItsCheckpointExceedsALimit(int code, String detail, boolean rejected)
       throws Exception {
     QueueLeaseResponse.Builder fresh = items("1h", "a").toBuilder();
     fresh.getItemsBuilder(0).setHasCheckpoints(false);
     Handler<String> handler = item -> item.once("charge", begun::release);
     startWith(Worker.builder(node.client(), "q").handle(Codec.text(), handler), fresh.build());
 
-    node.take(Call.QUEUE_CHECKPOINT).refuse(code, message);
+    node.take(Call.QUEUE_CHECKPOINT).refuse(code, "value is invalid; no", Map.of(detail, "value"));
 
     assertThat(node.take(Call.QUEUE_RETRY).succeed().getItems(0).getDead()).isEqualTo(rejected);
   }

@@ -31,6 +31,7 @@ import java.util.Collections;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.function.BiFunction;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.DynamicNode;
@@ -231,9 +232,7 @@ class ContractIT {
     assertThat(answer.header("Content-Type")).isEqualTo(accept.type());
     assertThat(answer.header("X-Content-Type-Options")).isEqualTo("nosniff");
     if (reply.getMessage().startsWith("invalid storage id") || reply.getMessage().contains("(s)")) {
-      assertThat(reply.getDetailsMap().get("reason"))
-          .isEqualTo(
-              RefusalCode.of(Map.of(), reply.getMessage()).map(RefusalCode::text).orElse(null));
+      assertThat(RefusalCode.of(reply.getDetailsMap())).isEqualTo(reasonOf(rule.message()));
       return; // the ids are in the details of some calls, which has a test of its own
     }
     Map<String, String> details = new HashMap<>(reply.getDetailsMap());
@@ -246,10 +245,32 @@ class ContractIT {
         && !call.equals(Call.QUEUE_REDRIVE)) {
       assertThat(details).containsEntry("reason", RefusalCode.NO_TARGET.text());
     } else if (rule.code() == ReplyCode.BAD_REQUEST.code()) {
-      assertThat(reply.getDetailsMap().get("reason"))
-          .as("the reason that clients assume where an earlier node sends this message")
-          .isEqualTo(RefusalCode.of(Map.of(), rule.message()).map(RefusalCode::text).orElse(null));
+      assertThat(RefusalCode.of(details)).isEqualTo(reasonOf(rule.message()));
     }
+  }
+
+  /// Returns the reason that must come with the message of a 400 response.
+  private static Optional<RefusalCode> reasonOf(String message) {
+    return Map.of(
+            "queue does not exist.*",
+            RefusalCode.NO_QUEUE,
+            "dead_queue does not exist.*",
+            RefusalCode.NO_DEAD_QUEUE,
+            "invalid queue; '.*",
+            RefusalCode.QUEUE_EXISTS,
+            "duplicate client id.*",
+            RefusalCode.DUPLICATE_CLIENT,
+            "invalid (storage id|alias); '.*' does not exist|alias is invalid; no item has.*",
+            RefusalCode.NO_ITEM,
+            "item.s. cannot be .* is not marked as leased",
+            RefusalCode.NOT_LEASED,
+            "queue keeps nothing.*",
+            RefusalCode.NO_KEEP)
+        .entrySet()
+        .stream()
+        .filter(entry -> message.matches(entry.getKey()))
+        .map(Map.Entry::getValue)
+        .findAny();
   }
 
   /// How an answer is asked for.
