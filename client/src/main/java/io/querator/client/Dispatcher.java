@@ -68,10 +68,6 @@ final class Dispatcher implements AutoCloseable {
     this.permits = new Semaphore(settings.callsMax());
   }
 
-  void acceptAllFields() {
-    transport.acceptAllFields();
-  }
-
   /// The time limits of a call.
   ///
   /// @param timeout the total for all attempts
@@ -83,17 +79,6 @@ final class Dispatcher implements AutoCloseable {
   /// @throws QueratorException if the call fails
   <Q extends Message, A extends Message> A call(
       Call<Q, A> call, Time time, Q request, BiFunction<Q, Duration, Q> repeat) {
-    return call(call, time, request, repeat, false);
-  }
-
-  /// Executes one call as if [#acceptAllFields] had been called.
-  <Q extends Message, A extends Message> A callWithAllFields(Call<Q, A> call, Q request) {
-    return call(
-        call, new Time(settings.callTimeout(), Duration.ZERO), request, (same, left) -> same, true);
-  }
-
-  private <Q extends Message, A extends Message> A call(
-      Call<Q, A> call, Time time, Q request, BiFunction<Q, Duration, Q> repeat, boolean allFields) {
     boolean repeatable = isRepeatable(call, request);
     Deadline deadline = Deadline.after(clock, time.timeout());
     AtomicReference<@Nullable Answer> lastBusy = new AtomicReference<>();
@@ -108,7 +93,7 @@ final class Dispatcher implements AutoCloseable {
           // On a busy machine, the back-off may have overrun and left too little time.
           Duration asked = remaining.compareTo(ATTEMPT_MIN) < 0 ? ATTEMPT_MIN : remaining;
           Q sent = first ? request : repeat.apply(request, asked);
-          Attempt<A> attempt = send(route, call, sent, remaining.plus(time.margin()), allFields);
+          Attempt<A> attempt = send(route, call, sent, remaining.plus(time.margin()));
           if (attempt instanceof Failure<A> failure && waitsForOutbox(request)) {
             // A node takes seconds to report a held outbox, so the last attempt usually times out.
             Answer busy = lastBusy.getAndSet(failure.kind() == Kind.BUSY ? failure.answer() : null);
@@ -126,9 +111,9 @@ final class Dispatcher implements AutoCloseable {
   }
 
   private <Q extends Message, A extends Message> Attempt<A> send(
-      Route route, Call<Q, A> call, Q request, Duration timeout, boolean allFields) {
+      Route route, Call<Q, A> call, Q request, Duration timeout) {
     if (local == null) {
-      return transport.send(route, call, request, timeout, allFields);
+      return transport.send(route, call, request, timeout);
     }
     try {
       return new Success<>(local.call(call, request, timeout), Placement.UNKNOWN);

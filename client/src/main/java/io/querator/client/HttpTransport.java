@@ -37,7 +37,6 @@ final class HttpTransport {
   private static final String NODE = Placement.NODE_HEADER.toLowerCase(Locale.ROOT);
   private static final String OWNER = Placement.OWNER_HEADER.toLowerCase(Locale.ROOT);
   private static final String NEXT_KEY = Placement.NEXT_KEY_HEADER.toLowerCase(Locale.ROOT);
-  private static final String ALL_FIELDS = PROTOBUF + ";fields=all";
   private static final String CLOSED = "call ended; the client is closed";
   private static final Set<Integer> OF_GATEWAYS = Set.of(408, 429, 502, 503, 504);
 
@@ -45,6 +44,9 @@ final class HttpTransport {
   private static final Set<Integer> NOT_PASSED_ON = Set.of(413, 429);
 
   private static final int FOREIGN_TEXT_CHARS = 200;
+
+  /// Previous release: without `fields=all`, its nodes delete a queue that has items.
+  private static final String ACCEPT = PROTOBUF + ";fields=all";
 
   private final HttpSender sender;
   private final long answerBytesMax;
@@ -54,7 +56,6 @@ final class HttpTransport {
   private final Set<Exchange> polls = ConcurrentHashMap.newKeySet();
 
   private volatile boolean pollsEnded;
-  private volatile String accept = PROTOBUF;
 
   HttpTransport(ClientSettings settings) {
     this.sender = new HttpSender(settings.connectTimeout(), settings.tls(), settings.httpClient());
@@ -62,14 +63,10 @@ final class HttpTransport {
     this.apiKey = settings.apiKey();
   }
 
-  /// @param allFields whether to send `fields=all` even without [#acceptAllFields]
   <Q extends Message, A extends Message> Attempt<A> send(
-      Route route, Call<Q, A> call, Q request, Duration timeout, boolean allFields) {
+      Route route, Call<Q, A> call, Q request, Duration timeout) {
     URI uri = route.endpoint().at(call.path());
     Map<String, String> headers = headers();
-    if (allFields) {
-      headers.put("Accept", ALL_FIELDS);
-    }
     if (!route.key().isEmpty()) {
       headers.put(Placement.ROUTE_HEADER, route.key());
     }
@@ -111,14 +108,10 @@ final class HttpTransport {
     return exchange(get, timeout, false, response -> read(answer, uri, response));
   }
 
-  void acceptAllFields() {
-    accept = ALL_FIELDS;
-  }
-
   private Map<String, String> headers() {
     Map<String, String> headers = new HashMap<>();
     headers.put(USER_AGENT, AGENT);
-    headers.put("Accept", accept);
+    headers.put("Accept", ACCEPT);
     if (apiKey != null) {
       headers.put("Authorization", "Bearer " + apiKey.text());
     }

@@ -167,13 +167,6 @@ public final class QueratorClient implements AutoCloseable {
     warnings = requireNonNull(listener, "listener");
   }
 
-  /// Sends `fields=all` in the header `Accept` from now on. [#deleteQueue] then needs `force` for a
-  /// queue that is in use, and `storage/items.delete` follows items that have moved and lists the
-  /// ids that it has not found.
-  public void acceptAllFields() {
-    dispatcher.acceptAllFields();
-  }
-
   /// Adds items to a queue: all of them, or none.
   ///
   /// A missing timeout and idempotency key are filled in according to the settings. A retry uses
@@ -541,13 +534,10 @@ public final class QueratorClient implements AutoCloseable {
   ///
   /// @throws QueratorException with code 400 if the queue is in use
   public void deleteEmptyQueue(String queueName) {
-    // The header asks for the check, because an older node would ignore a new field.
-    QueuesDeleteRequest request = QueuesDeleteRequest.newBuilder().setQueueName(queueName).build();
-    Warnings.in(dispatcher.callWithAllFields(Call.QUEUES_DELETE, request)).forEach(warnings);
+    deleteQueue(QueuesDeleteRequest.newBuilder().setQueueName(queueName).build());
   }
 
-  /// Removes a queue **and its items**, by default even without `force`. Use [#deleteEmptyQueue]
-  /// unless you mean to discard items.
+  /// Removes a queue. A queue that is in use, for example because it has items, needs `force`.
   public void deleteQueue(QueuesDeleteRequest request) {
     call(Call.QUEUES_DELETE, request);
   }

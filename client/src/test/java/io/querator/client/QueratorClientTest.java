@@ -74,7 +74,7 @@ class QueratorClientTest {
     assertThat(received.path()).isEqualTo(method.call().path());
     assertThat(received.headers())
         .containsEntry("Content-type", List.of("application/protobuf"))
-        .containsEntry("Accept", List.of("application/protobuf"));
+        .containsEntry("Accept", List.of("application/protobuf;fields=all"));
     Message request = received.as(method.call().request().getParserForType());
     assertThat(request.getAllFields()).containsAllEntriesOf(method.request().getAllFields());
   }
@@ -321,7 +321,8 @@ class QueratorClientTest {
     ScriptedNode.Received received = node.received().getLast();
     assertThat(received.method()).isEqualTo("GET");
     assertThat(received.path()).isEqualTo("/v1/backlog/a%20b%2F%C3%BC");
-    assertThat(received.headers()).containsEntry("Accept", List.of("application/protobuf"));
+    assertThat(received.headers())
+        .containsEntry("Accept", List.of("application/protobuf;fields=all"));
     assertThat(thrownBy(() -> client.backlog("b"))).hasMessage("queue does not exist");
   }
 

@@ -74,7 +74,6 @@ public final class Connection {
     } catch (IllegalArgumentException e) {
       throw new UsageException("the URL of a node must not contain '?' or '#'");
     }
-    client.acceptAllFields();
   }
 
   public Context context() {

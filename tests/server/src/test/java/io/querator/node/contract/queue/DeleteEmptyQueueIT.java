@@ -14,7 +14,7 @@ import org.junit.jupiter.api.Test;
 /// The Java client's two ways to delete a queue.
 final class DeleteEmptyQueueIT {
   @Test
-  void refusesAQueueWithItemsAndLeavesDeleteQueueAsItWas() {
+  void refusesAQueueWithItemsUnlessItIsForced() {
     try (TestServer server = TestServer.start();
         QueratorClient client = server.client()) {
       TestQueue empty = server.queue();
@@ -27,7 +27,8 @@ final class DeleteEmptyQueueIT {
           .hasMessageContaining("force");
       assertThat(used.total()).isEqualTo(1);
 
-      client.deleteQueue(QueuesDeleteRequest.newBuilder().setQueueName(used.name()).build());
+      client.deleteQueue(
+          QueuesDeleteRequest.newBuilder().setQueueName(used.name()).setForce(true).build());
       assertThat(client.listQueues(QueuesListRequest.getDefaultInstance()).getItemsList())
           .isEmpty();
     }
