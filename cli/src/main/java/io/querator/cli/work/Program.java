@@ -23,6 +23,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.Future;
 import java.util.function.Consumer;
@@ -90,6 +91,10 @@ final class Program implements Job {
 
   @Override
   public Verdict run(Item<byte[]> item, Consumer<String> printed) throws InterruptedException {
+    Optional<String> refusal = stdout.refusal(item);
+    if (refusal.isPresent()) {
+      return new Verdict.Dead(refusal.get());
+    }
     StreamEnd errors = new StreamEnd(STDERR_BYTES);
     StreamEnd results = new StreamEnd(STDOUT_BYTES);
     ByteArrayOutputStream answer = new ByteArrayOutputStream();

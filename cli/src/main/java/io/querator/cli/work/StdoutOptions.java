@@ -2,15 +2,18 @@ package io.querator.cli.work;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.querator.cli.shell.Json;
+import io.querator.cli.shell.Words;
 import io.querator.cli.text.DurationArgument;
 import io.querator.cli.text.UsageException;
 import io.querator.client.work.Item;
 import io.querator.client.work.NewItem;
+import io.querator.client.work.Parts;
 import io.querator.client.work.SplitOptions;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
 
@@ -30,7 +33,7 @@ final class StdoutOptions {
       names = "--split",
       paramLabel = "QUEUE",
       description =
-          "add each line of stdout to this queue as a part, and run the program again when all parts have ended")
+          "add each line of stdout to this queue as a part, and run the program again when all parts have completed")
   private @Nullable String split;
 
   @Option(
@@ -38,6 +41,12 @@ final class StdoutOptions {
       description =
           "keep a split waiting while a part is dead, so that querator repair can retry it")
   private boolean requireSuccess;
+
+  @Option(
+      names = "--allow-failed-parts",
+      description =
+          "run the program again even if a part has failed or timed out, instead of rejecting the job")
+  private boolean allowFailedParts;
 
   @Option(
       names = "--answer",
@@ -54,6 +63,17 @@ final class StdoutOptions {
       throw new UsageException(
           "give only one of --result, --then and --answer; --split goes with --result or --then");
     }
+  }
+
+  /// Returns the reason to reject a job without running the program, which might not notice that
+  /// parts are missing.
+  Optional<String> refusal(Item<?> item) {
+    Parts parts = item.parts();
+    return parts.ok() || allowFailedParts
+        ? Optional.empty()
+        : Optional.of(
+            "%d of %s failed or timed out; querator parts lists them, and work --allow-failed-parts runs such a job"
+                .formatted(parts.total() - parts.completed(), Words.count(parts.total(), "part")));
   }
 
   boolean reads(Item<?> item) {

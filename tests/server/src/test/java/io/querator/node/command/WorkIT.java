@@ -126,6 +126,39 @@ final class WorkIT {
   }
 
   @Test
+  void rejectsAJobWhosePartHasDied() {
+    String parts = TestServer.freshName();
+    user.ok("queues create", parts);
+    user.ok("produce", queue, "film");
+    user.ok(work + "-n 1 --split " + parts + " -- echo -e", "0\\n65");
+    user.run("work " + parts + " -n 2 -- sh -c", "exit $(cat)").with(3);
+
+    Ended ended = user.run(work + "-n 1 --split " + parts + " -- echo published").with(3);
+
+    assertThat(ended.each("result")).containsExactly("rejected");
+    assertThat(ended.each("output")).containsExactly("");
+    assertThat(ended.each("error")).singleElement().asString().startsWith("1 of 2 parts failed");
+  }
+
+  @Test
+  void rejectsAJobWhosePartsHaveTimedOutUnlessAFlagAllowsThat() {
+    String parts = TestServer.freshName();
+    user.ok("queues create", parts);
+    String answer = "{\"split\":[{\"queue_name\":\"%s\",\"utf8\":\"x\"}],\"timeout\":\"1s\"}";
+    String program =
+        "[ $QUERATOR_ITEM_STEP = 0 ] && cat || echo \"{\\\"result\\\": $QUERATOR_ITEM_PARTS_OK}\"";
+    user.ok("queues edit --keep 1h", queue);
+
+    user.ok("produce", queue, answer.formatted(parts));
+    assertThat(user.run(work + "-n 2 --answer -- sh -c", program).with(3).each("result"))
+        .endsWith("rejected");
+
+    String id = user.ok("produce --ids", queue, answer.formatted(parts)).out().strip();
+    user.ok(work + "-n 2 --answer --allow-failed-parts -- sh -c", program);
+    assertThat(user.ok("wait", queue, id).out()).isEqualTo("false\n");
+  }
+
+  @Test
   void backsOffWhereTheQueueDoesNotAndWaitsForTheRetry() {
     user.ok("queues edit --retry-delay 0s", queue);
     user.ok("produce", queue, "a");
