@@ -13,7 +13,8 @@ import io.querator.client.push.ItemFacts;
 import io.querator.client.work.Item;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
-import java.nio.charset.CharsetEncoder;
+import java.nio.ByteBuffer;
+import java.nio.charset.CharacterCodingException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -95,6 +96,21 @@ final class Program implements Job {
     if (refusal.isPresent()) {
       return new Verdict.Dead(refusal.get());
     }
+    Map<String, String> environment = environment(item);
+    for (Map.Entry<String, String> variable : environment.entrySet()) {
+      // A shell would take a missing variable for an empty one.
+      if (!fitsVariable(variable.getValue())) {
+        return new Verdict.Failed(
+            "%s cannot be set; it must be text in the locale's encoding %s, of up to %d characters"
+                .formatted(variable.getKey(), Spawner.LOCALE, VARIABLE_CHARS_MAX));
+      }
+    }
+    return spawn(item, environment, printed);
+  }
+
+  private Verdict spawn(
+      Item<byte[]> item, Map<String, String> environment, Consumer<String> printed)
+      throws InterruptedException {
     StreamEnd errors = new StreamEnd(STDERR_BYTES);
     StreamEnd results = new StreamEnd(STDOUT_BYTES);
     ByteArrayOutputStream answer = new ByteArrayOutputStream();
@@ -110,7 +126,7 @@ final class Program implements Job {
             stdout.reads(item) ? collector : output.isJson() ? results : null,
             errors.andThen(output::relay).andThen(new ProgressLines(item::progress)));
     try {
-      int status = spawner.run(command, environment(item), streams);
+      int status = spawner.run(command, environment, streams);
       printed.accept(results.text());
       return status == 0
           ? success(answer, item)
@@ -132,9 +148,13 @@ final class Program implements Job {
     }
     try {
       if (stdout.reads(item)) {
-        stdout.apply(answer.toString(UTF_8), item);
+        ByteBuffer bytes = ByteBuffer.wrap(answer.toByteArray());
+        stdout.apply(UTF_8.newDecoder().decode(bytes).toString(), item);
       }
       return new Verdict.Done();
+    } catch (CharacterCodingException _) {
+      return new Verdict.Failed(
+          "the program's output is not UTF-8 text; convert it, or use base64");
     } catch (UsageException | IllegalArgumentException e) {
       return new Verdict.Failed("the program's output is invalid: " + e.getMessage());
     }
@@ -159,27 +179,19 @@ final class Program implements Job {
   }
 
   private Map<String, String> environment(Item<?> item) {
+    Map<String, String> facts = new HashMap<>(ItemFacts.of(item));
+    item.headers().forEach((name, value) -> facts.put("header-" + name, value));
+    facts.putAll(workflowFacts(item));
     Map<String, String> environment = new HashMap<>(connection);
-    Map<String, String> variables = new HashMap<>(ItemFacts.of(item));
-    item.headers().forEach((name, value) -> variables.put("header-" + name, value));
-    variables.putAll(workflowFacts(item));
-    CharsetEncoder encoder = Spawner.LOCALE.newEncoder();
-    variables.forEach((name, value) -> {
-      String variable = "QUERATOR_" + name.toUpperCase(Locale.ROOT).replace('-', '_');
-      if (value.length() <= VARIABLE_CHARS_MAX
-          && value.indexOf(0) < 0
-          && encoder.canEncode(value)) {
-        environment.put(variable, value);
-      } else {
-        output.note(
-            item.origin()
-                + ": "
-                + variable
-                + " is not set: it is too long, or not text in "
-                + Spawner.LOCALE);
-      }
-    });
+    facts.forEach((name, value) ->
+        environment.put("QUERATOR_" + name.toUpperCase(Locale.ROOT).replace('-', '_'), value));
     return environment;
+  }
+
+  private static boolean fitsVariable(String value) {
+    return value.length() <= VARIABLE_CHARS_MAX
+        && value.indexOf(0) < 0
+        && Spawner.LOCALE.newEncoder().canEncode(value);
   }
 
   private Verdict failure(int status, String stderr) throws InterruptedException {

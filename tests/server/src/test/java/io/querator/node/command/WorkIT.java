@@ -104,6 +104,18 @@ final class WorkIT {
   }
 
   @Test
+  void failsAnAttemptWhoseValuesWouldArriveChanged() {
+    user.ok("produce", queue, "x", "--reference", "r".repeat(20_000));
+    user.ok("produce", queue, "x");
+
+    Ended ended = user.run(work + "-n 2 --result -- printf", "Zo\\353").with(3);
+
+    assertThat(ended.each("error"))
+        .anyMatch(error -> error.startsWith("QUERATOR_ITEM_REFERENCE cannot be set"))
+        .anyMatch(error -> error.startsWith("the program's output is not UTF-8"));
+  }
+
+  @Test
   void runsEachOfManyQuickJobsOnce() {
     List<String> numbers = IntStream.range(0, 500).mapToObj(Integer::toString).toList();
     user.pipe(String.join("\n", numbers).getBytes(UTF_8), "produce", queue).with(0);
