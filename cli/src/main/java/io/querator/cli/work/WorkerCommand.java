@@ -13,7 +13,6 @@ import io.querator.client.Call;
 import io.querator.client.GoDuration;
 import io.querator.client.Limits;
 import io.querator.client.QueratorException;
-import io.querator.client.ReplyCode;
 import io.querator.client.message.QueueFlow;
 import io.querator.client.message.QueueInfo;
 import io.querator.client.message.QueueStatsRequest;
@@ -50,7 +49,7 @@ abstract class WorkerCommand extends NodeCommand {
 
   @Option(
       names = {"-e", "--until-empty"},
-      description = "exit when no item is waiting, leased or scheduled")
+      description = "exit when no item is waiting, leased or scheduled; needs queue.stats")
   private boolean untilEmpty;
 
   @Option(
@@ -165,12 +164,9 @@ abstract class WorkerCommand extends NodeCommand {
     if (name != null && !name.isBlank()) {
       builder.clientId(name);
     }
-    if (untilEmpty && !mayCount()) {
-      output()
-          .note(
-              "the key may not count items, so this ends as soon as none is ready, even if some wait behind a limit or a retry; give it queue.stats");
-      untilEmpty = false;
-      builder.stopWhenEmpty();
+    if (untilEmpty) {
+      // Without queue.stats, the worker could not tell an empty queue from one whose items wait.
+      client().stats(statsRequest());
     }
     return builder.prefetch(
         prefetch == null
@@ -232,18 +228,6 @@ abstract class WorkerCommand extends NodeCommand {
         broken.complete(new CommandFailure(status, problem));
         throw new GiveBack();
       }
-    }
-  }
-
-  private boolean mayCount() {
-    try {
-      client().stats(statsRequest());
-      return true;
-    } catch (QueratorException e) {
-      if (e.isFromNode() && e.code() == ReplyCode.FORBIDDEN.code()) {
-        return false;
-      }
-      throw e;
     }
   }
 

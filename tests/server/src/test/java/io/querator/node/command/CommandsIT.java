@@ -710,7 +710,7 @@ final class CommandsIT {
     user.ok("keys delete --dry-run", key.path("id").asText());
 
     assertThat(consumer.ok("work keyed -n 1 -o json -- cat").each("output")).containsExactly("a");
-    assertThat(consumer.ok("work keyed -e -o json -- cat").err()).contains("may not count");
+    assertThat(consumer.run("work keyed -e -o json -- cat").with(4).err()).contains("queue.stats");
     assertThat(consumer.ok("doctor").out()).contains("the key expires", "cluster\tunknown");
     user.ok("keys delete", key.path("id").asText());
     consumer.run("doctor").with(4);
