@@ -15,7 +15,7 @@ import picocli.CommandLine.Mixin;
     description = {
       "write all items of a queue to stdout, one JSON object per line",
       "%nThe items stay in the queue. The export is not a snapshot, so pause the queue "
-          + "first if it is in use. It leaves out cancelled jobs, and refuses jobs that have checkpoints."
+          + "first if it is in use. It leaves out cancelled jobs, and refuses jobs that have checkpoints or belong to a join."
     },
     footer = {"%nExample:", "  querator export emails > emails.ndjson"})
 public final class ExportCommand extends NodeCommand {

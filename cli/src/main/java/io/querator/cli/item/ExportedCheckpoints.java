@@ -4,11 +4,8 @@ import io.querator.cli.shell.CommandFailure;
 import io.querator.cli.shell.ExitStatus;
 import io.querator.cli.shell.Words;
 import io.querator.cli.text.UsageException;
-import io.querator.client.message.QueueItem;
 import io.querator.client.message.StorageItem;
 import java.util.function.Consumer;
-import java.util.function.Supplier;
-import java.util.stream.Stream;
 import picocli.CommandLine.Option;
 
 /// Decides what an export does with jobs that have checkpoints. An import makes new jobs, which
@@ -25,7 +22,6 @@ final class ExportedCheckpoints {
           "export such jobs without their checkpoints; after an import, their finished steps run again")
   private boolean drop;
 
-  private boolean searched;
   private long jobs;
 
   void check() {
@@ -34,35 +30,24 @@ final class ExportedCheckpoints {
     }
   }
 
-  /// Refuses the export before it prints anything, because an import at the other end of a pipe
-  /// would accept the first part of the output. Only the first call reads the items.
-  void refuseEarly(Supplier<Stream<QueueItem>> all) {
-    if (!skip && !drop && !searched) {
-      searched = true;
-      all.get()
-          .map(QueueItem::getItem)
-          .filter(ExportedCheckpoints::hasCheckpoints)
-          .findFirst()
-          .ifPresent(item -> {
-            throw refusal(item);
-          });
-    }
-  }
-
-  boolean skips(QueueItem found) {
-    return skip && hasCheckpoints(found.getItem());
+  boolean mayRefuse() {
+    return !skip && !drop;
   }
 
   /// @throws CommandFailure if the item has checkpoints, and no option says what to do
-  boolean includes(QueueItem found) {
-    if (!hasCheckpoints(found.getItem())) {
+  boolean includes(StorageItem item) {
+    if (!hasCheckpoints(item)) {
       return true;
     }
-    if (!skip && !drop) {
-      throw refusal(found.getItem());
+    if (mayRefuse()) {
+      throw refusal(item);
     }
-    jobs++;
     return drop;
+  }
+
+  /// Counts a job that the export has written or left out, for [#report].
+  void count(StorageItem item) {
+    jobs += hasCheckpoints(item) ? 1 : 0;
   }
 
   /// A failure handler's job depends on the checkpoints of its failed job.
@@ -83,11 +68,9 @@ final class ExportedCheckpoints {
   void report(Consumer<String> notes) {
     if (jobs > 0) {
       notes.accept(
-          skip
-              ? "left out " + Words.count(jobs, "job") + " with checkpoints"
-              : "warning: left out the checkpoints of "
-                  + Words.count(jobs, "job")
-                  + ". After an import, finished steps run again.");
+          (skip ? "left out " : "left out the checkpoints of ")
+              + Words.count(jobs, "job")
+              + (skip ? " with checkpoints" : ""));
     }
   }
 }

@@ -148,10 +148,11 @@ final class ItemSelection {
       ExportedCheckpoints checkpoints,
       ExportedJoins joins,
       Consumer<String> notes) {
-    if (!QueueList.info(client, queue).getKeep().isEmpty()) {
-      checkpoints.refuseEarly(() -> all(client));
+    // Refuse before anything is printed, because an import at the other end of a pipe would accept
+    // the first part of the output.
+    if (checkpoints.mayRefuse() || joins.mayRefuse()) {
+      all(client).map(QueueItem::getItem).filter(checkpoints::includes).forEach(joins::check);
     }
-    joins.refuseEarly(() -> all(client).filter(found -> !checkpoints.skips(found)));
     SeenJobs seen = new SeenJobs();
     print(
         client,
@@ -161,17 +162,16 @@ final class ItemSelection {
         (cursor, unseen) -> {
           GroupFronts fronts = new GroupFronts(cursor.restarted().only(filter), notes);
           return page -> {
-            // A dead-letter queue can have such jobs without having keep.
-            if (page.stream().anyMatch(found -> !found.getItem().getDeadFrom().isEmpty())) {
-              checkpoints.refuseEarly(() -> all(client));
+            List<QueueItem> items = new ArrayList<>();
+            for (QueueItem found : fronts.ordered(page)) {
+              if (isExported(found) && unseen.test(found)) {
+                checkpoints.count(found.getItem());
+                if (checkpoints.includes(found.getItem())) {
+                  joins.check(found.getItem());
+                  items.add(found);
+                }
+              }
             }
-            List<QueueItem> items =
-                fronts.ordered(page).stream()
-                    .filter(this::isExported)
-                    .filter(unseen)
-                    .filter(checkpoints::includes)
-                    .toList();
-            items.stream().map(QueueItem::getItem).forEach(joins::count);
             return items;
           };
         });
@@ -179,7 +179,6 @@ final class ItemSelection {
       notes.accept(
           "a partition has over a million items; those that became due or were retried during the export may be in it twice");
     }
-    joins.report(notes);
     checkpoints.report(notes);
   }
 

@@ -160,26 +160,25 @@ final class CommandsIT {
     user.ok("signal skipping " + id + " go");
     user.ok("work skipping -n 1 --split skipped -- seq 2");
 
-    assertThat(user.ok("export skipping --refuse-joins --skip-checkpointed").err())
-        .contains("left out 1 job");
+    assertThat(user.ok("export skipping --skip-checkpointed").err()).contains("left out 1 job");
   }
 
   @Test
-  void warnsThatAnExportCannotCarryAnOpenJoin() {
+  void refusesToExportAnOpenJoin() {
     user.ok("queues put joining");
     user.ok("queues put joined");
     user.ok("produce joining film");
-    assertThat(user.ok("export joining").err()).doesNotContain("warning");
+    assertThat(user.ok("export joining").out()).hasLineCount(1);
 
     user.ok("work joining -n 1 --split joined -- seq 2");
 
-    assertThat(user.ok("export joining").err())
-        .contains("cannot carry an open join", "1 split item");
-    assertThat(user.run("export joining --refuse-joins"))
-        .satisfies(refused -> assertThat(refused.status()).isEqualTo(1))
-        .satisfies(refused -> assertThat(refused.out()).isEmpty())
-        .satisfies(refused -> assertThat(refused.err()).contains("belongs to a join"));
-    await().untilAsserted(() -> assertThat(user.ok("export joined").err()).contains("2 parts"));
+    await().until(() -> user.items("joined", "id").size() == 2);
+    for (String queue : List.of("joining", "joined")) {
+      User.Ended refused = user.run("export", queue).with(1);
+      assertThat(refused.out()).isEmpty();
+      assertThat(refused.err()).contains("belongs to a join", "--without-joins");
+    }
+    assertThat(user.ok("export joined --without-joins").out()).hasLineCount(2);
   }
 
   @Test
