@@ -52,7 +52,7 @@ public final class SignalCommand extends NodeCommand {
   @Override
   public Integer call() throws IOException {
     QueueSignalRequest request = request();
-    warnUnlessJson(request.getValue());
+    requireJson(request.getValue());
     Checkpoint stored =
         alias.isGiven()
             ? new AliasCalls(client(), output())
@@ -80,16 +80,15 @@ public final class SignalCommand extends NodeCommand {
     return stored.getValue().equals(request.getValue()) ? ExitStatus.OK : ExitStatus.FAILED;
   }
 
-  private void warnUnlessJson(String value) {
+  /// A handler would get any other value as a string, and the string `False` counts as true.
+  private static void requireJson(String value) {
     try {
       if (!value.isBlank()) {
         Json.parse(value);
       }
     } catch (IOException _) {
-      output()
-          .note(
-              "warning: the value is not JSON, so a handler gets it as a string, which counts as true"
-                  + " in a condition; for a boolean, write true or false in lower case");
+      throw new UsageException(
+          "the value must be JSON; write true or false in lower case, and a string as '\"text\"'");
     }
   }
 

@@ -208,7 +208,7 @@ final class JobCommandsIT {
     user.ok("signal orders --alias job go");
 
     assertThat(user.ok("signal orders", id, "go", "true").err()).doesNotContain("warning");
-    assertThat(user.ok("signal orders", id, "typo", "False").err()).contains("counts as true");
+    assertThat(user.run("signal orders", id, "typo", "False").with(2).err()).contains("JSON");
     assertThat(user.run("signal orders", id, "go", "false").with(1).err())
         .contains("with the value true");
     assertThat(user.run("signal orders", id, "late").with(1).err()).contains("too late");
