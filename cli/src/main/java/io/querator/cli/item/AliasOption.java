@@ -1,6 +1,5 @@
 package io.querator.cli.item;
 
-import io.querator.cli.shell.Output;
 import io.querator.cli.text.UsageException;
 import java.util.List;
 import java.util.regex.Pattern;
@@ -40,14 +39,14 @@ public final class AliasOption {
   }
 
   /// Returns `id`, or the origin of the item that has the alias.
-  public String resolve(@Nullable String id, ItemLookup lookup, Output output) {
+  public String resolve(@Nullable String id, ItemLookup lookup) {
     check(id != null);
-    return id == null ? lookup.originOf(text(), output) : id;
+    return id == null ? lookup.originOf(text()) : id;
   }
 
   /// Returns `ids`, or the origin of the item that has the alias.
-  public List<String> resolveAll(List<String> ids, ItemLookup lookup, Output output) {
+  public List<String> resolveAll(List<String> ids, ItemLookup lookup) {
     check(!ids.isEmpty());
-    return ids.isEmpty() ? List.of(lookup.originOf(text(), output)) : ids;
+    return ids.isEmpty() ? List.of(lookup.originOf(text())) : ids;
   }
 }

@@ -2,8 +2,6 @@ package io.querator.cli.item;
 
 import io.querator.cli.shell.CommandFailure;
 import io.querator.cli.shell.ExitStatus;
-import io.querator.cli.shell.Output;
-import io.querator.client.Call;
 import io.querator.client.QueratorClient;
 import io.querator.client.QueratorException;
 import io.querator.client.RefusalCode;
@@ -34,17 +32,12 @@ public record ItemLookup(QueratorClient client, String queue) {
   }
 
   /// @throws CommandFailure if no item has the alias
-  String originOf(String alias, Output output) {
-    AliasCalls calls = new AliasCalls(client, output);
+  String originOf(String alias) {
     var request = StorageItemsFindRequest.newBuilder().setQueueName(queue).setAlias(alias);
-    Supplier<QueueItem> call =
-        () -> calls.send(Call.STORAGE_ITEMS_FIND, after -> request.setAfterOutbox(after).build());
-    Optional<QueueItem> found = ifFound(call);
-    if (found.isEmpty()) {
-      calls.requireOutboxChecked();
-      throw new CommandFailure(ExitStatus.FAILED, queue + " has no item with the alias " + alias);
-    }
-    return found.get().getItem().getOrigin();
+    return ifFound(() -> client.findItem(request.setAfterOutbox(true).build()))
+        .map(found -> found.getItem().getOrigin())
+        .orElseThrow(() ->
+            new CommandFailure(ExitStatus.FAILED, queue + " has no item with the alias " + alias));
   }
 
   /// @throws CommandFailure with all the ids for which the queue has no item

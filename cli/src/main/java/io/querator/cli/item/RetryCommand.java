@@ -83,7 +83,7 @@ public final class RetryCommand extends NodeCommand {
       selectRetrying();
     } else {
       ItemLookup lookup = new ItemLookup(client(), queue);
-      for (QueueItem found : lookup.require(alias.resolveAll(ids, lookup, output()))) {
+      for (QueueItem found : lookup.require(alias.resolveAll(ids, lookup))) {
         if (found.getState().equals("split")) {
           namedJoins.add(found.getItem().getId());
         } else {

@@ -62,9 +62,10 @@ public final class WaitCommand extends NodeCommand {
     if (id == null) {
       // Until the item has left the outbox, its alias may name an earlier item.
       var request = QueueWaitRequest.newBuilder().setQueueName(queue).setAlias(alias.text());
-      AliasCalls calls = new AliasCalls(client(), output());
       long begun = System.nanoTime();
-      var _ = calls.send(Call.QUEUE_WAIT, after -> request.setAfterOutbox(after).build());
+      var _ =
+          client()
+              .call(Call.QUEUE_WAIT, request.setAfterOutbox(true).build(), connection().timeout());
       Duration left = limit.minusNanos(System.nanoTime() - begun);
       print(
           Json.object().put("alias", alias.text()),

@@ -1,7 +1,6 @@
 package io.querator.cli.job;
 
 import io.querator.cli.connection.NodeCommand;
-import io.querator.cli.item.AliasCalls;
 import io.querator.cli.item.AliasOption;
 import io.querator.cli.shell.Column;
 import io.querator.cli.shell.ExitStatus;
@@ -85,14 +84,11 @@ public final class CancelCommand extends NodeCommand {
   }
 
   private QueueCancelResponse byAlias(QueueCancelRequest request) {
-    AliasCalls calls = new AliasCalls(client(), output());
-    QueueCancelResponse response =
-        calls.send(Call.QUEUE_CANCEL, after -> request.toBuilder().setAfterOutbox(after).build());
-    String state = response.getItems(0).getState();
-    if (state.equals("gone") || state.equals("completed") || (state.equals("dead") && !parts)) {
-      calls.requireOutboxChecked();
-    }
-    return response;
+    return client()
+        .call(
+            Call.QUEUE_CANCEL,
+            request.toBuilder().setAfterOutbox(true).build(),
+            connection().timeout());
   }
 
   private void cancel(List<String> batch, Listing<QueueCancelledItem> listing) {

@@ -47,7 +47,7 @@ public final class CheckpointsCommand extends NodeCommand {
 
   @Override
   public Integer call() {
-    String job = alias.resolve(id, new ItemLookup(client(), queue), output());
+    String job = alias.resolve(id, new ItemLookup(client(), queue));
     Listing<Checkpoint> listing = new Listing<>(output(), COLUMNS, Json::of);
     new JobPages(client(), queue, job).checkpoints().forEach(listing::add);
     listing.end("the job has no checkpoints");

@@ -119,7 +119,7 @@ public final class PartsCommand extends NodeCommand {
       throw new UsageException("--all does not go with --open, --state or --cause");
     }
     JobPages job =
-        new JobPages(client(), queue, alias.resolve(id, new ItemLookup(client(), queue), output()));
+        new JobPages(client(), queue, alias.resolve(id, new ItemLookup(client(), queue)));
     QueuePartsRequest.Builder selection =
         QueuePartsRequest.newBuilder().setOpen(open).setState(state);
     Optional.ofNullable(cause).ifPresent(selection::setCause);

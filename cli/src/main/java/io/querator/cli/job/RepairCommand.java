@@ -97,7 +97,7 @@ public final class RepairCommand extends NodeCommand {
       throw new UsageException("--rerun-step needs the name of a step");
     }
     ItemLookup lookup = new ItemLookup(client(), queue);
-    RepairPlanner planner = RepairPlanner.of(lookup, alias.resolve(id, lookup, output()));
+    RepairPlanner planner = RepairPlanner.of(lookup, alias.resolve(id, lookup));
     if (chosen.isEmpty()) {
       offer(
           Stream.of(Action.RETRY_PARTS, Action.RESUME, Action.RESTART).map(planner::plan).toList());

@@ -58,9 +58,7 @@ public final class RescheduleCommand extends NodeCommand {
   public Integer call() {
     StorageItemsRunRequest request = request();
     List<String> jobs =
-        alias.resolveAll(ids, new ItemLookup(client(), queue), output()).stream()
-            .distinct()
-            .toList();
+        alias.resolveAll(ids, new ItemLookup(client(), queue)).stream().distinct().toList();
     StorageItemsRunResponse.Builder all = StorageItemsRunResponse.newBuilder();
     IdBatches.send(
         jobs,

@@ -1,14 +1,12 @@
 package io.querator.cli.job;
 
 import io.querator.cli.connection.NodeCommand;
-import io.querator.cli.item.AliasCalls;
 import io.querator.cli.item.AliasOption;
 import io.querator.cli.shell.ExitStatus;
 import io.querator.cli.shell.Json;
 import io.querator.cli.shell.Shell;
 import io.querator.cli.shell.Words;
 import io.querator.cli.text.UsageException;
-import io.querator.client.Call;
 import io.querator.client.message.Checkpoint;
 import io.querator.client.message.QueueSignalRequest;
 import java.io.IOException;
@@ -53,11 +51,7 @@ public final class SignalCommand extends NodeCommand {
   public Integer call() throws IOException {
     QueueSignalRequest request = request();
     requireJson(request.getValue());
-    Checkpoint stored =
-        alias.isGiven()
-            ? new AliasCalls(client(), output())
-                .send(Call.QUEUE_SIGNAL, after -> request.toBuilder().setAfterOutbox(after).build())
-            : client().signal(request);
+    Checkpoint stored = client().signal(request);
     String signal = "the signal '" + request.getName() + "'";
     if (stored.getTimedOut()) {
       output()
@@ -102,6 +96,7 @@ public final class SignalCommand extends NodeCommand {
         .setQueueName(queue)
         .setId(alias.isGiven() ? "" : arguments.getFirst())
         .setAlias(alias.text())
+        .setAfterOutbox(alias.isGiven())
         .setName(signal.getFirst())
         .setValue(signal.size() == 1 ? "true" : CheckpointValue.of(signal.getLast(), shell))
         .build();

@@ -54,7 +54,7 @@ public final class ExplainCommand extends NodeCommand {
   @Override
   public Integer call() {
     if (alias.isGiven()) {
-      id = alias.resolve(id.isEmpty() ? null : id, new ItemLookup(client(), subject), output());
+      id = alias.resolve(id.isEmpty() ? null : id, new ItemLookup(client(), subject));
     }
     boolean mayBeId = id.isEmpty() && subject.matches("[0-9A-Za-z]{" + Limits.ITEM_ID_LENGTH + "}");
     QueueExplainResponse answer = mayBeId ? search() : ask(subject, id);

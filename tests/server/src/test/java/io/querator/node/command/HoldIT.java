@@ -61,25 +61,27 @@ final class HoldIT {
 
   @Test
   @Tag("long")
-  void findsJobsByAliasWhileTheOutboxIsHeld(@TempDir Path home) throws Exception {
+  void actsOnNoEarlierJobOfAnAliasWhileTheOutboxIsHeld(@TempDir Path home) throws Exception {
     execute(OutboxDdl.POSTGRES.text(OutboxName.parse(OutboxName.DEFAULT)));
     try (TestServer held = start(printedFlags())) {
       User user = User.of(held.uri(), home);
       user.ok("queues put mails --keep 1h");
-      user.ok("produce mails x --alias wanted");
-      user.ok("produce mails x --alias unwanted");
+      user.ok("produce mails earlier --alias job");
+      execute(
+          "INSERT INTO querator_outbox (queue, options) VALUES ('mails', '{\"alias\": \"job\"}')");
 
-      try (Running explain = user.start("explain mails --alias wanted");
-          Running signal = user.start("signal mails --alias wanted go");
-          Running waiting = user.start("wait mails --alias unwanted");
-          Running cancel = user.start("cancel mails --alias unwanted");
-          Running missing = user.start("cancel mails --alias missing")) {
-        assertThat(explain.end().with(0).err()).contains("warning: an outbox");
-        assertThat(signal.end().with(0).err()).contains("warning: an outbox");
-        assertThat(cancel.end().with(0).out()).contains("cancelled");
-        assertThat(waiting.end().with(1).err()).contains("was cancelled");
-        assertThat(missing.end().with(5).out()).doesNotContain("gone");
+      try (Running explain = user.start("explain mails --timeout 8s --alias job");
+          Running signal = user.start("signal mails --timeout 8s --alias job go");
+          Running waiting = user.start("wait mails --timeout 8s --alias job");
+          Running cancel = user.start("cancel mails --timeout 8s --alias job")) {
+        for (Running command : List.of(explain, signal, waiting, cancel)) {
+          assertThat(command.end().with(5).err()).contains("may still be in an outbox");
+        }
       }
+
+      String id = user.ok("items mails --alias job -o json").each("id").getFirst();
+      assertThat(user.ok("checkpoints mails -o json", id).each("name")).isEmpty();
+      assertThat(user.ok("cancel mails", id).out()).contains("cancelled");
     }
   }
 
