@@ -4,7 +4,6 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static java.util.Objects.requireNonNullElse;
 
 import io.querator.cli.shell.Input;
-import io.querator.cli.shell.TextReader;
 import io.querator.cli.text.UsageException;
 import java.io.IOException;
 import java.io.Reader;
@@ -88,10 +87,7 @@ public final class InputOptions {
         format == null
             ? hasCsvOptions() || name.endsWith(".csv") || name.endsWith(".tsv")
             : format == Format.CSV;
-    Reader text =
-        isCsv && request.charset() == null
-            ? TextReader.ofSpreadsheet(input.bytes(), input.name(), notes)
-            : input.reader(requireNonNullElse(request.charset(), UTF_8));
+    Reader text = input.reader(requireNonNullElse(request.charset(), UTF_8));
     int chars = request.recordChars();
     Source source = new Source(input.name(), new Lookahead(text, chars), chars, notes);
     try {

@@ -13,8 +13,6 @@ import java.nio.charset.CodingErrorAction;
 import java.nio.charset.StandardCharsets;
 import java.util.HexFormat;
 import java.util.Optional;
-import java.util.function.Consumer;
-import org.jspecify.annotations.Nullable;
 
 /// Reads UTF-8, UTF-16 or UTF-32, with or without a byte-order mark. It converts CRLF and CR line
 /// endings to LF, and rejects input that is not text.
@@ -24,41 +22,31 @@ public final class TextReader extends Reader {
 
   private static final char MARK = 0xFEFF;
 
-  private static final int SAMPLE_BYTES = 64 * 1024;
-
   private final InputStream bytes;
   private final String name;
-  private final Consumer<String> notes;
-
-  /// Null while the encoding is still open, because all bytes so far were ASCII.
-  private @Nullable Reader decoded;
-
-  private Charset charset = UTF_8;
+  private final Charset charset;
+  private final Reader decoded;
   private long line = 1;
   private char before = '\n';
 
-  private TextReader(InputStream source, String name, Consumer<String> notes) {
+  private TextReader(InputStream source, Charset otherwise, String name) throws IOException {
     bytes = new BufferedInputStream(source);
     this.name = name;
-    this.notes = notes;
+    charset = charset(start()).orElse(otherwise);
+    decoded =
+        new InputStreamReader(
+            bytes,
+            charset
+                .newDecoder()
+                .onMalformedInput(CodingErrorAction.REPLACE)
+                .onUnmappableCharacter(CodingErrorAction.REPLACE)
+                .replaceWith(String.valueOf(BROKEN)));
   }
 
   /// @param otherwise the encoding to assume if the first bytes do not identify one
   /// @param name the file name, for messages
   public static Reader of(InputStream source, Charset otherwise, String name) throws IOException {
-    TextReader reader = new TextReader(source, name, _ -> {});
-    reader.decodeAs(charset(reader.start()).orElse(otherwise));
-    return reader;
-  }
-
-  /// Also reads Windows-1252, if the text is not Unicode and looks like a Western language.
-  ///
-  /// @param notes receives a line if that encoding is assumed
-  public static Reader ofSpreadsheet(InputStream source, String name, Consumer<String> notes)
-      throws IOException {
-    TextReader reader = new TextReader(source, name, notes);
-    charset(reader.start()).ifPresent(reader::decodeAs);
-    return reader;
+    return new TextReader(source, otherwise, name);
   }
 
   /// The first bytes, in hexadecimal.
@@ -73,18 +61,6 @@ public final class TextReader extends Reader {
     byte[] peeked = bytes.readNBytes(count);
     bytes.reset();
     return peeked;
-  }
-
-  private void decodeAs(Charset chosen) {
-    charset = chosen;
-    decoded =
-        new InputStreamReader(
-            bytes,
-            chosen
-                .newDecoder()
-                .onMalformedInput(CodingErrorAction.REPLACE)
-                .onUnmappableCharacter(CodingErrorAction.REPLACE)
-                .replaceWith(String.valueOf(BROKEN)));
   }
 
   private static Optional<Charset> charset(String start) {
@@ -107,7 +83,7 @@ public final class TextReader extends Reader {
   public int read(char[] into, int offset, int length) throws IOException {
     int end = offset;
     while (end == offset && length > 0) {
-      int read = decode(into, offset, length);
+      int read = decoded.read(into, offset, length);
       if (read < 0) {
         return -1;
       }
@@ -124,29 +100,6 @@ public final class TextReader extends Reader {
       }
     }
     return end - offset;
-  }
-
-  private int decode(char[] into, int offset, int length) throws IOException {
-    if (decoded != null) {
-      return decoded.read(into, offset, length);
-    }
-    byte[] next = peek(length);
-    int count = 0;
-    for (; count < next.length && next[count] >= 0; count++) {
-      into[offset + count] = (char) next[count];
-    }
-    if (count > 0) {
-      bytes.skipNBytes(count);
-      return count;
-    }
-    boolean isWestern = next.length > 0 && WesternText.matches(peek(SAMPLE_BYTES));
-    if (isWestern) {
-      notes.accept(
-          "%s: line %d is not UTF-8, so the file is read as %s; --charset selects another encoding"
-              .formatted(name, line, WesternText.CHARSET));
-    }
-    decodeAs(isWestern ? WesternText.CHARSET : UTF_8);
-    return decode(into, offset, length);
   }
 
   private char checked(char c) {
@@ -166,7 +119,7 @@ public final class TextReader extends Reader {
   @Override
   public boolean ready() throws IOException {
     // After a CR, the only available character may be its LF, which is skipped.
-    return before != '\r' && (decoded == null ? bytes.available() > 0 : decoded.ready());
+    return before != '\r' && decoded.ready();
   }
 
   @Override

@@ -92,25 +92,17 @@ final class InputOptionsTest {
   }
 
   @ParameterizedTest
-  @CsvSource({"UTF-8, true", "UTF-16LE, true", "UTF-16BE, false", "windows-1252, false"})
+  @CsvSource({"UTF-8, true", "UTF-16LE, true", "UTF-16BE, false"})
   void readsATableInTheEncodingsOfExcel(String charset, boolean hasMark) throws IOException {
     String text = (hasMark ? "\uFEFF" : "") + "name;due\r\nZoë;1,5\r\nBob;2,5\r\n";
 
     assertThat(payloads("PEOPLE.CSV", text.getBytes(charset))).isEqualTo(PEOPLE);
-    assertThat(notes.toString().contains("read as windows-1252"))
-        .isEqualTo(charset.equals("windows-1252"));
   }
 
-  @Test
-  void findsWindows1252AtTheEndOfALargeFile() throws IOException {
-    byte[] bytes = ("id,name\n" + "1,Bob\n".repeat(50_000) + "2,Zoë").getBytes("windows-1252");
-
-    assertThat(payloads("a.csv", bytes)).hasSize(50_001).last().asString().contains("Zoë");
-  }
-
-  @Test
-  void doesNotTakeCyrillicForWindows1252() throws IOException {
-    byte[] bytes = "id,name\n1,Наташа\n".getBytes("windows-1251");
+  @ParameterizedTest
+  @CsvSource({"windows-1250, Łódź", "windows-1251, Наташа", "windows-1252, Zoë"})
+  void guessesNoLegacyEncoding(String charset, String name) throws IOException {
+    byte[] bytes = ("id,name\n1," + name + "\n").getBytes(charset);
 
     assertThatThrownBy(() -> payloads("a.csv", bytes))
         .hasMessageContainingAll("line 2", "--charset");
