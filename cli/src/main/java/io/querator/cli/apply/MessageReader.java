@@ -6,6 +6,7 @@ import com.google.protobuf.Message;
 import com.google.protobuf.Timestamp;
 import io.querator.cli.apply.YamlValues.Entry;
 import io.querator.cli.yaml.YamlText;
+import io.querator.client.message.Push;
 import io.querator.client.message.QueueTenant;
 import io.querator.client.message.StringMap;
 import java.math.BigDecimal;
@@ -36,6 +37,9 @@ record MessageReader(YamlValues values) {
     for (Entry entry : values.settings(mapping).values()) {
       FieldDescriptor field = fields.get(entry.key());
       if (field != null) {
+        if (message instanceof Push.Builder) {
+          values.refusePlaceholders(entry);
+        }
         lines.keys().put(entry.key(), set(entry, field, message));
       } else if (!sections.contains(entry.key())) {
         values.reportUnknown(
@@ -73,7 +77,7 @@ record MessageReader(YamlValues values) {
               if (value instanceof QueueTenant tenant) {
                 lines.keys().put("'" + tenant.getName() + "'", below);
               } else if (value instanceof String text) {
-                warnIfSeveral(one, text);
+                refuseSeveral(one, text);
               }
             });
       }
@@ -83,32 +87,25 @@ record MessageReader(YamlValues values) {
     return lines;
   }
 
-  /// Reports a list or mapping whose entries are missing, as when they are commented out. For
-  /// `kinds` this is a mistake, because no kinds mean all kinds. Other keys only cause a warning,
-  /// because files for version 0.4.0 may rely on their being empty.
+  /// Reports a list or mapping whose entries are missing, as when they are commented out. Reading
+  /// it as empty would remove the stored limits or headers, or subscribe to all kinds.
   private void checkHasValue(Entry entry, String empty) {
-    if (!YamlValues.isEmpty(entry.value())) {
-      return;
-    }
-    if (entry.key().equals("kinds")) {
+    if (YamlValues.isEmpty(entry.value())) {
       values.report(
-          entry, "kinds has no value; give one, write [] for all kinds, or remove the line");
-    } else {
-      values.warn(
           entry,
-          "%s has no value, and counts as empty. Write %s if you mean that, or remove the line."
-              .formatted(entry.key(), empty));
+          "%s has no value; give one, write %s for %s, or remove the line"
+              .formatted(entry.key(), empty, entry.key().equals("kinds") ? "all kinds" : "none"));
     }
   }
 
-  private void warnIfSeveral(Entry element, String text) {
+  private void refuseSeveral(Entry element, String text) {
     if (element.value() instanceof ScalarNode scalar
         && (scalar.isPlain() || text.contains("\n"))
         && SEPARATOR.matcher(text).find()) {
-      values.warn(
+      values.report(
           element,
           element.key()
-              + " has one entry that looks like several. Write a list as [a, b], or put a single entry in quotes.");
+              + " has one entry that looks like several; write a list as [a, b], or put a single entry in quotes");
     }
   }
 

@@ -159,14 +159,30 @@ final class YamlValues {
     placeholders
         .foreignForm(written)
         .ifPresent(form ->
-            warn(
-                entry,
+            mistakes.warn(
+                entry.line(),
                 "%s has a placeholder like %s, which is used as it is written. For an environment variable, write ${NAME}."
                     .formatted(entry.key(), form)));
     try {
       return Optional.of(placeholders.expand(written, length -> count(entry, length)));
     } catch (IllegalArgumentException e) {
       return refuse(entry, String.valueOf(e.getMessage()));
+    }
+  }
+
+  /// Reports the placeholders of other tools in a value, or in the entries of a list or mapping. In
+  /// a URL or a credential they are never meant as text, and would replace a value that works.
+  void refusePlaceholders(Entry entry) {
+    for (Entry one : entry.value() instanceof MappingNode ? named(entry) : elements(entry)) {
+      if (one.value() instanceof ScalarNode scalar) {
+        placeholders
+            .foreignForm(scalar.getValue())
+            .ifPresent(form ->
+                report(
+                    one,
+                    "%s has a placeholder like %s; write ${NAME} for an environment variable, which can also hold such a text"
+                        .formatted(one.key(), form)));
+      }
     }
   }
 
@@ -189,10 +205,6 @@ final class YamlValues {
 
   void report(Entry entry, String problem) {
     mistakes.add(entry.line(), problem + adviceByLine.computeIfAbsent(entry.line(), text::advice));
-  }
-
-  void warn(Entry entry, String warning) {
-    mistakes.warn(entry.line(), warning);
   }
 
   void reportUnknown(Entry entry, Collection<String> known) {

@@ -82,6 +82,10 @@ final class DefinitionsFileTest {
         "keep: 2h|given twice, first in line 3",
         "dead_queue:|has no value",
         "subscriptions: [{to: b, kinds: }]|write [] for all kinds",
+        "subscriptions: {to: b, kinds: paid sent}|looks like several",
+        "push: {url: https://$HOST/hook}|placeholder like $NAME",
+        "push: {url: a, headers: {Authorization: Bearer $(TOKEN)}}|placeholder like $(NAME)",
+        "push: {prefixes: ['https://{{ host }}']}|placeholder like {{ name }}",
         "reference: {{ name }}|render the template",
         "reference: {{ name }}-a|render the template",
         "{{ name }}: 1|render the template",
@@ -112,7 +116,6 @@ final class DefinitionsFileTest {
         "reference: Bearer $TOKEN|1",
         "reference: $(TOKEN)|1",
         "reference: a {{ name }}|1",
-        "subscriptions: {to: b, kinds: paid sent}|1",
         "subscriptions: {to: b, kinds: [\"a b\", c]}|0",
         "subscriptions: {to: b, kinds: []}|0",
         "subscriptions:|0",
@@ -140,18 +143,13 @@ final class DefinitionsFileTest {
         "push: {url: a, secrets: %s}|secrets|[]",
         "schedules: {s: {every: 1h, item: %s}}|item|{}"
       })
-  void readsAListOrMappingWithoutAValueAsEmptyAndWarns(String line, String key, String empty) {
+  void refusesAListOrMappingWithoutAValue(String line, String key, String empty) {
     String template = "queues:\n  a:\n    " + line;
     for (String nothing : List.of("", "~")) {
-      byte[] text = template.formatted(nothing).getBytes(UTF_8);
-
-      assertThat(read(text)).isEqualTo(read(template.formatted(empty)));
-      assertThat(
-              DefinitionsFile.read("f", () -> new ByteArrayInputStream(text), Map.of()).warnings())
-          .singleElement()
-          .asString()
-          .contains("f:3: " + key + " has no value", empty);
+      assertThatThrownBy(() -> read(template.formatted(nothing)))
+          .hasMessageContainingAll("1 mistake", "f:3: " + key + " has no value", empty);
     }
+    assertThat(read(template.formatted(empty))).isNotEmpty();
   }
 
   @Test

@@ -287,7 +287,7 @@ final class ApplyIT {
           events:
             subscriptions:
               - to: mail
-                kinds: paid, sent
+                kinds: "paid, sent"
               - {to: hooks, since: 2099-01-01T00:00:00Z}
         queues:
           mail:
@@ -299,7 +299,7 @@ final class ApplyIT {
           hooks:
             push:
               url: ${HOOK}
-              headers: {Authorization: Bearer $TOKEN}
+            reference: $TOKEN
         """;
     try (TestServer node = start("--push-allow=127.0.0.1/32")) {
       User user = admin(node);
@@ -310,14 +310,13 @@ final class ApplyIT {
       assertThat(plan.out()).contains("kinds: [paid] -> [\"paid, sent\"]");
       assertThat(plan.err())
           .contains(
-              "stdin:5: kinds has one entry",
               "has the kind 'paid, sent'",
               "stdin:6: subscription events/hooks: ",
               "has replaced",
               "part of a loop",
               "has no effect",
               "secret is not shown",
-              "stdin:17: Authorization has a placeholder like $NAME");
+              "stdin:17: reference has a placeholder like $NAME");
       assertThat(apply(user, after, "--dry-run", "-o", "json").json().path("warnings"))
           .hasSameSizeAs(plan.err().lines().toList());
       assertThat(apply(user, after).with(0).err()).isEqualTo(plan.err());
