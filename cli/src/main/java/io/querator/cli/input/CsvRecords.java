@@ -25,6 +25,7 @@ final class CsvRecords implements Records {
   private final CsvLayout layout;
   private final long headerLine;
   private final Set<String> columns;
+  private final boolean allRows;
   private final Map<String, Integer> columnIndexes = new HashMap<>();
   private @Nullable CsvHeader header;
   private @Nullable UnitsRow units;
@@ -40,7 +41,10 @@ final class CsvRecords implements Records {
   private long sparseLastLine;
 
   /// @param columns the columns whose values the records report
-  CsvRecords(Source source, CsvLayout layout, long headerLine, Set<String> columns) {
+  /// @param allRows whether a row that looks like totals or units is a record, and not an error
+  CsvRecords(
+      Source source, CsvLayout layout, long headerLine, Set<String> columns, boolean allRows) {
+    this.allRows = allRows;
     this.source = source;
     this.layout = layout;
     this.headerLine = headerLine;
@@ -62,7 +66,21 @@ final class CsvRecords implements Records {
           ? notText
           : source.error(nextLine, problem(e));
     }
+    if (!allRows) {
+      refuseRowsWithoutData();
+    }
     report();
+  }
+
+  private void refuseRowsWithoutData() {
+    String problem = "this looks like a row of %s; remove it, or add --all-rows if it is an item";
+    if (units != null && units.isConfirmed()) {
+      throw source.error(units.line(), problem.formatted("units"));
+    }
+    long totalLine = firstTotalLine > 0 ? firstTotalLine : sparseLastLine;
+    if (totalLine > 0) {
+      throw source.error(totalLine, problem.formatted("totals"));
+    }
   }
 
   private static long lineBreaks(String cell) {
@@ -171,13 +189,6 @@ final class CsvRecords implements Records {
                   ? ""
                   : "; skipped %s above the header in line %d"
                       .formatted(Words.count(skippedRows, "row"), headerLine)));
-    }
-    if (units != null && units.isConfirmed()) {
-      source.note("line " + units.line() + " looks like a row of units, but is read as an item");
-    }
-    long totalLine = firstTotalLine > 0 ? firstTotalLine : sparseLastLine;
-    if (totalLine > 0) {
-      source.note("line " + totalLine + " looks like a row of totals, but is read as an item");
     }
     if (shortRows > 0) {
       source.note(

@@ -55,6 +55,11 @@ public final class InputOptions {
       description = "the line of the CSV header, or 0 if there is no header; default: detected")
   private @Nullable Integer headerLine;
 
+  @Option(
+      names = "--all-rows",
+      description = "accept CSV rows that look like totals or units, instead of refusing the file")
+  private boolean allRows;
+
   /// What the command asks of an input.
   ///
   /// @param charset the encoding that the user has named, if any
@@ -162,7 +167,7 @@ public final class InputOptions {
   private Records csv(Source source, Set<String> columns) throws IOException {
     CsvLayout layout = CsvLayout.of(source.text(), separator());
     if (headerLine != null) {
-      return new CsvRecords(source, layout, headerLine, columns);
+      return new CsvRecords(source, layout, headerLine, columns, allRows);
     }
     Optional<CsvRow> first = layout.firstRow();
     long line = first.map(CsvRow::line).orElse(layout.firstLine());
@@ -179,7 +184,8 @@ public final class InputOptions {
           "this looks like data and not like a header. If it is the header, use --header-line %d; if the file has none, use --header-line 0"
               .formatted(line));
     }
-    return new CsvRecords(source, layout, first.isPresent() ? line : CsvRecords.NO_HEADER, columns);
+    return new CsvRecords(
+        source, layout, first.isPresent() ? line : CsvRecords.NO_HEADER, columns, allRows);
   }
 
   private @Nullable Character separator() {

@@ -299,12 +299,10 @@ final class InputOptionsTest {
         "3,Total,1.00,EUR, | false",
         "3,,,,¶4,Al,1.00,EUR,paid | false"
       })
-  void namesARowOfTotals(String end, boolean isNamed) throws IOException {
+  void refusesARowOfTotals(String end, boolean isRefused) throws IOException {
     String table = "id,name,amount,currency,state¶1,Zoë,1200.00,EUR,paid¶2,Bob,47.00,EUR,due¶";
 
-    assertThat(payloads("a.csv", table + end)).hasSizeGreaterThan(2);
-
-    assertThat(notes.toString().contains("line 4 looks like a row of totals")).isEqualTo(isNamed);
+    assertRefusal(table + end, isRefused, "line 4: this looks like a row of totals");
   }
 
   @ParameterizedTest
@@ -327,20 +325,27 @@ final class InputOptionsTest {
         ",Min,,¶1,Zoë,12.00,3 | false",
         "1,Zoë,12.00,3¶,,$,¶2,Bob,12.00,3 | false"
       })
-  void namesARowOfUnits(String rows, boolean isNamed) throws IOException {
-    assertThat(payloads("a.csv", "id,name,amount,size¶" + rows))
-        .hasSize(rows.split("¶", -1).length);
-
-    assertThat(notes.toString().contains("looks like a row of units")).isEqualTo(isNamed);
+  void refusesARowOfUnits(String rows, boolean isRefused) throws IOException {
+    assertRefusal(
+        "id,name,amount,size¶" + rows, isRefused, "line 2: this looks like a row of units");
   }
 
   @Test
-  void namesBothARowOfUnitsAndARowOfTotals() throws IOException {
-    String table = "id,name,amount,state¶,,$,¶1,Zoë,1200.00,paid¶2,Bob,47.00,due¶,,1247.00,";
+  void findsARowOfTotalsOnceTheRowOfUnitsIsRemoved() throws IOException {
+    String table = "id,name,amount,state¶%s1,Zoë,1200.00,paid¶2,Bob,47.00,due¶,,1247.00,";
 
-    assertThat(payloads("a.csv", table)).hasSize(4);
+    assertRefusal(table.formatted(",,$,¶"), true, "line 2: this looks like a row of units");
+    assertRefusal(table.formatted(""), true, "line 4: this looks like a row of totals");
+  }
 
-    assertThat(notes.toString())
-        .contains("line 2 looks like a row of units", "line 5 looks like a row of totals");
+  private void assertRefusal(String table, boolean isRefused, String error) throws IOException {
+    int rows = table.split("¶", -1).length - 1;
+    if (isRefused) {
+      assertThatThrownBy(() -> payloads("a.csv", table))
+          .hasMessageContainingAll(error, "--all-rows");
+      assertThat(payloads("a.csv", table, "--all-rows")).hasSize(rows);
+    } else {
+      assertThat(payloads("a.csv", table)).hasSize(rows);
+    }
   }
 }
