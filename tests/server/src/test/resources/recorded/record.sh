@@ -1,5 +1,5 @@
 #!/bin/sh
-# Records what a released version stores in each kind of database, for RecordedDatabasesIT:
+# Records what a released version stores in each kind of database and in its Raft folders, for RecordedDatabasesIT and RecordedClusterIT:
 # tests/server/src/test/resources/recorded/record.sh VERSION, where VERSION is known to bin/released-jar and to Release.java.
 set -eu
 
@@ -7,6 +7,7 @@ version=${1:?usage: record.sh VERSION}
 cd "$(dirname "$0")/../../../../../.."
 JAVA_HOME=$(bin/find-jdk)
 export JAVA_HOME
-mvn -B -ntp -q test -pl tests/server -am -Dtest=DatabaseRecorder -Dsurefire.failIfNoSpecifiedTests=false \
-  -Dquerator.release="$version"
+jar=$(bin/released-jar "$version")
+mvn -B -ntp -q test -pl tests/server -am -Dtest=DatabaseRecorder,ClusterRecorder -Dsurefire.failIfNoSpecifiedTests=false \
+  -Dquerator.release="$version" -Dquerator.jar="$jar"
 ls -l "tests/server/src/test/resources/recorded/$version"

@@ -49,8 +49,8 @@ final class InventoryTest {
   @Test
   void everyTestIsInAClassThatMavenRuns() {
     assertThat(all)
-        // This is no test, but the tool that record.sh runs after a release.
-        .filteredOn(one -> !one.simpleName().equals("DatabaseRecorder"))
+        // These are no tests, but the tools that record.sh runs after a release.
+        .filteredOn(one -> !one.simpleName().endsWith("Recorder"))
         .filteredOn(one -> !one.isRunnable() && TEST.matcher(one.source()).find())
         .filteredOn(
             one -> runnable.stream().noneMatch(test -> test.source().contains(one.source())))

@@ -119,6 +119,17 @@ public final class TestCluster implements AutoCloseable {
         .start("a");
   }
 
+  /// Prepares the seed nodes `a`, `b` and `c` on a database of the test, and starts none.
+  ///
+  /// @param storage the flags that name the database
+  public static TestCluster stopped(Path jar, Map<String, String> variables, List<String> storage)
+      throws IOException {
+    TestCluster cluster = new TestCluster(jar, (_, url) -> url, _ -> storage, variables, List.of());
+    cluster.useSeeds(SEEDS);
+    SEEDS.forEach(name -> cluster.directories.put(name, directory(name)));
+    return cluster;
+  }
+
   private TestCluster(
       Path jar,
       BinaryOperator<String> way,
@@ -164,13 +175,15 @@ public final class TestCluster implements AutoCloseable {
           seeds.entrySet().stream()
               .map(seed -> seed.getKey() + "=" + seed.getValue())
               .collect(Collectors.joining(","));
-      List<String> given =
-          new ArrayList<>(
-              List.of(
-                  "--storages-0-url=" + way.apply(name, on.jdbcUrl()),
-                  "--storages-0-user=" + on.user(),
-                  "--storages-0-password=" + on.password()));
-      given.addAll(further.apply(name));
+      List<String> given = new ArrayList<>(further.apply(name));
+      if (given.stream().noneMatch(flag -> flag.startsWith("--storages-0-url="))) {
+        given.addAll(
+            0,
+            List.of(
+                "--storages-0-url=" + way.apply(name, on.jdbcUrl()),
+                "--storages-0-user=" + on.user(),
+                "--storages-0-password=" + on.password()));
+      }
       given.addAll(List.of(flags));
       given.add("--name=" + name);
       if (!seeds.isEmpty()) {
