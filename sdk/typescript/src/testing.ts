@@ -95,7 +95,7 @@ async function run<T>(handler: JobHandlers<T>, queue: string, item: QueueProduce
     const items = name === "queue.parts" ? reports.slice(Number(fields.pivot)) : job.checkpoints.list();
     return Promise.resolve({ items } as A);
   };
-  const delivered = { queue, partition: 0, item: { ...leased(job), has_checkpoints: false, can_loop: true } };
+  const delivered = { queue, partition: 0, item: { ...leased(job), has_checkpoints: false } };
   const [verdict] = await judge(
     new Attempt(router, delivered, { call, cancel: { signal }, now: Date.now, progress: String }),
   );

@@ -7,14 +7,6 @@ export const FOREIGN_ANSWER = "not-querator";
 const PERMANENT_REASONS = ["deleted", "certificate"];
 const TEMPORARY_CODES = [0, 408, 429, 453, 454, 500];
 
-// A node before 0.6.0 says these things only in its message.
-const OLD_REASONS = Object.entries({
-  "no-item": /^invalid (storage id|alias); .* does not exist|^alias is invalid; no item has/s,
-  "not-leased": /^item\(s\) cannot be /,
-  "no-keep": /^queue keeps nothing/,
-});
-const OLD_LIMITS = /^(name|value) is invalid;/;
-
 /** A call was refused, or no node answered in time. */
 export class QueratorError extends Error {
   override name = "QueratorError";
@@ -40,7 +32,7 @@ export class QueratorError extends Error {
     this.code = facts.code ?? 0;
     this.outcome = facts.outcome ?? "not-executed";
     this.details = facts.details ?? {};
-    this.reason = this.details.reason ?? OLD_REASONS.find(([, start]) => start.test(message))?.[0] ?? "";
+    this.reason = this.details.reason ?? "";
     this.temporary =
       (TEMPORARY_CODES.includes(this.code) || this.code > 501) && !PERMANENT_REASONS.includes(this.reason);
   }
@@ -59,5 +51,5 @@ export function keepsNothing(error: unknown): boolean {
 
 /** Whether a checkpoint was refused because its job has no room for it. */
 export function exceedsLimit(error: unknown): boolean {
-  return error instanceof QueratorError && ("limit" in error.details || OLD_LIMITS.test(error.message));
+  return error instanceof QueratorError && "limit" in error.details;
 }

@@ -16,20 +16,6 @@ const SYNONYMS = new Map([
 
 /** Throws a `TypeError` if `options` has a name that is not in `known`. `what` names the options in the message. */
 export function checkOptions(what: string, options: object, known: Readonly<Record<string, true>>): void {
-  findUnknown(what, options, known, (message) => {
-    throw new TypeError(message);
-  });
-}
-
-/**
- * Like `checkOptions`, but an unknown name is only a warning. It is for the calls that version 0.2.0 had, to which
- * programs pass objects with properties of their own, and expressions such as `urgent && { priority: 1 }`.
- */
-export function warnOfUnknownOptions(what: string, options: object, known: Readonly<Record<string, true>>): void {
-  if (options) findUnknown(what, options, known, warnOnce);
-}
-
-function findUnknown(what: string, options: object, known: object, report: (message: string) => void): void {
   if (typeof options !== "object" || options === null || Symbol.iterator in options) {
     throw new TypeError(`${what} must be an object, not ${Object.prototype.toString.call(options)}`);
   }
@@ -38,7 +24,7 @@ function findUnknown(what: string, options: object, known: object, report: (mess
     const names = Object.keys(known);
     const similar = similarName(name, names);
     const advice = similar ? `did you mean '${similar}'?` : `the options are ${names.join(", ")}`;
-    report(`unknown option '${name}' in ${what}; ${advice}`);
+    throw new TypeError(`unknown option '${name}' in ${what}; ${advice}`);
   }
 }
 

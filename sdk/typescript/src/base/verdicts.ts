@@ -2,8 +2,7 @@ import { Buffer } from "node:buffer";
 import { inspect } from "node:util";
 import { unmasked, type Mask } from "./credentials.js";
 import { checkedMs } from "./durations.js";
-import { isPlainObject } from "./objects.js";
-import { warnOfUnknownOptions } from "./option-checks.js";
+import { checkOptions } from "./option-checks.js";
 import type { Done, Split } from "./outputs.js";
 
 /** The most errors that one error text names, and the most characters of each, so that the innermost cause has room. */
@@ -43,17 +42,17 @@ export class GiveBack extends Error {
 
   /**
    * With `hold`, the item's partition delivers nothing to any worker during the delay, but for at least a second and at
-   * most an hour. Use it with `retryAfterMs` when a provider answers 429. It needs nodes of version 0.8.0. The hold ends
-   * early if the partition moves to another node, or if its owner restarts.
+   * most an hour. Use it with `retryAfterMs` when a provider answers 429. The hold ends early if
+   * the partition moves to another node, or if its owner restarts.
    */
   constructor(
     readonly delayMs = 0,
-    options?: { hold?: boolean },
+    options: { hold?: boolean } = {},
   ) {
     super();
     checkedMs("delayMs", delayMs);
-    if (isPlainObject(options)) warnOfUnknownOptions("the options of GiveBack", options, { hold: true });
-    if (options?.hold) holding.add(this);
+    checkOptions("the options of GiveBack", options, { hold: true });
+    if (options.hold) holding.add(this);
   }
 }
 

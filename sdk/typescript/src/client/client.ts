@@ -1,7 +1,7 @@
 import { QueratorError } from "../base/errors.js";
 import { writeJson } from "../base/json.js";
 import type * as messages from "../base/messages.js";
-import { checkOptions, warnOfUnknownOptions, type OptionNames } from "../base/option-checks.js";
+import { checkOptions, type OptionNames } from "../base/option-checks.js";
 import { observe } from "../base/telemetry.js";
 import { Connection, type Call } from "../transport/connection.js";
 import { settingsOf, type ClientOptions, type Settings } from "../transport/settings.js";
@@ -22,9 +22,7 @@ import {
   awaitedSignals,
   cancelJobs,
   listOpenParts,
-  moveJobs,
   phaseOf,
-  runNow,
   statusOf,
   writeRef,
   type CancelOptions,
@@ -64,7 +62,6 @@ export interface ProduceOptions {
 
 const PRODUCE_OPTIONS: OptionNames<ProduceOptions> = { idempotencyKey: true };
 const SINGLE_PRODUCE_OPTIONS = { ...ITEM_OPTIONS, ...PRODUCE_OPTIONS };
-const NOT_UNDERSTOOD = 455;
 
 /**
  * Produces items and makes other calls. Share one client in your program. Failed calls are retried where that is safe.
@@ -119,7 +116,7 @@ export class Client {
    * group without one.
    */
   async produceAll<T>(queue: string, items: readonly NewItem<T>[], options: ProduceOptions = {}): Promise<Produced[]> {
-    warnOfUnknownOptions("the options of produceAll", options, PRODUCE_OPTIONS);
+    checkOptions("the options of produceAll", options, PRODUCE_OPTIONS);
     if (items.length > ITEMS_MAX) {
       throw new RangeError(`one produce takes up to ${ITEMS_MAX} items, not ${items.length}`);
     }
@@ -163,7 +160,7 @@ export class Client {
 
   /** Deletes a queue. A queue that has items needs `force`. */
   async deleteQueue(name: string, options: { force?: boolean } = {}): Promise<void> {
-    warnOfUnknownOptions("the options of deleteQueue", options, { force: true });
+    checkOptions("the options of deleteQueue", options, { force: true });
     await this.call("queues.delete", { queue_name: name, force: options.force });
   }
 
@@ -208,15 +205,7 @@ export class Client {
   /** Creates a schedule, or replaces the one of that name. A paused schedule stays paused unless you set `paused`. */
   async putSchedule<T>(queue: string, schedule: Schedule<T>): Promise<ScheduleState> {
     const fields = writeSchedule(queue, schedule);
-    if (typeof fields.paused === "boolean") return this.#put(fields);
-    try {
-      return await this.#put({ ...fields, keep_paused: true });
-    } catch (error) {
-      // Nodes of version 0.2.0 do not know that field.
-      const isOldNode = error instanceof QueratorError && error.code === NOT_UNDERSTOOD;
-      if (!isOldNode || !error.message.includes("keep_paused")) throw error;
-      return this.#put({ ...fields, paused: (await this.#stored(queue, fields.name))?.paused });
-    }
+    return this.#put(typeof fields.paused === "boolean" ? fields : { ...fields, keep_paused: true });
   }
 
   /** Pauses a schedule until `resumeSchedule`. */
@@ -301,8 +290,10 @@ export class Client {
       throw new TypeError("pass the time as { at: date }");
     }
     const when = writeTime(time);
-    if (!when.delay && !when.enqueue_at) return runNow(this.#call, queue, ids);
-    return moveJobs(this.#call, { queue_name: queue, ids, ...when });
+    // Without a time, the call would end a wait for parts, and the job's `gather` would fail.
+    const fields = { queue_name: queue, ids, ...((when.delay ?? when.enqueue_at) ? when : { protect_joins: true }) };
+    const answer = await this.call<messages.StorageItemsRunResponse>("storage/items.run", fields);
+    return { skipped: answer.skipped ?? [], notFound: answer.not_found ?? [] };
   }
 
   /**
@@ -388,14 +379,10 @@ export class Client {
     return readState(await this.call("schedules.put", { ...schedule }));
   }
 
-  async #stored(queue: string, name: string): Promise<messages.Schedule | undefined> {
+  async #setPaused(queue: string, name: string, paused: boolean): Promise<ScheduleState> {
     const fields = { queue_name: queue, pivot: name, limit: 1 };
     const { items = [] } = await this.call<messages.SchedulesListResponse>("schedules.list", fields);
-    return items.find((each) => each.name === name);
-  }
-
-  async #setPaused(queue: string, name: string, paused: boolean): Promise<ScheduleState> {
-    const stored = await this.#stored(queue, name);
+    const stored = items.find((each) => each.name === name);
     if (!stored) throw new QueratorError(`the queue '${queue}' has no schedule '${name}'`, { code: 400 });
     return this.#put({ ...stored, paused });
   }

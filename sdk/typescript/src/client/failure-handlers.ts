@@ -6,7 +6,6 @@ import type { MakeCall } from "./queue-declaration.js";
 
 export const HANDLER_SUFFIX = ".on_failure";
 const FORBIDDEN = 403;
-const UNKNOWN_TO_NODE = [455, 501];
 
 /** Rejects unless the queue is known to have the handlers. `info` is the queue's definition, if it could be read. */
 export async function register(
@@ -26,7 +25,8 @@ export async function register(
   } catch (error) {
     if (!(error instanceof QueratorError) || error.temporary) throw error;
     const message = `cannot register the failure handlers of the queue '${queue}': ${error.message}`;
-    throw new QueratorError(message + advice(error, changed), { code: error.code, details: error.details });
+    const advice = error.code === FORBIDDEN ? permissionAdvice(changed) : "";
+    throw new QueratorError(message + advice, { code: error.code, details: error.details });
   }
   for (const now of changed.filter(({ kind }) => stored.has(kind))) {
     const values = { queue, kind: now.kind, old: JSON.stringify(stored.get(now.kind)), new: JSON.stringify(now) };
@@ -49,13 +49,9 @@ export async function registerAgain(
   await register(call, queue, wanted, { info, warn });
 }
 
-function advice({ code, reason }: QueratorError, entries: FailureHandler[]): string {
-  if (code === FORBIDDEN) {
-    return (
-      "; give the API key the permissions queue.create and queue.update, or give it queue.stats and add this to the " +
-      `queue in the file for querator apply: failure_handlers: ${JSON.stringify(entries, null, 1).replace(/\n */g, " ")}`
-    );
-  }
-  const isTooOld = UNKNOWN_TO_NODE.includes(code) || reason === "too-old";
-  return isTooOld ? "; failure handlers need Querator 0.5.0 on every node" : "";
+function permissionAdvice(entries: FailureHandler[]): string {
+  return (
+    "; give the API key the permissions queue.create and queue.update, or give it queue.stats and add this to the " +
+    `queue in the file for querator apply: failure_handlers: ${JSON.stringify(entries, null, 1).replace(/\n */g, " ")}`
+  );
 }

@@ -1,6 +1,6 @@
 import { optionalDuration, parseDuration } from "../base/durations.js";
 import type { QueueFlow, QueueTenant } from "../base/messages.js";
-import { warnOfUnknownOptions, finite, type OptionNames } from "../base/option-checks.js";
+import { checkOptions, finite, type OptionNames } from "../base/option-checks.js";
 
 /** Limits of a queue or of a tenant. */
 export interface FlowLimits {
@@ -35,7 +35,7 @@ const TENANT: OptionNames<Tenant> = { ...LIMITS, weight: true, paused: true };
 const FLOW: OptionNames<Flow> = { ...LIMITS, groupBatch: true, patienceMs: true, tenants: true };
 
 export function writeFlow(flow: Flow): QueueFlow {
-  warnOfUnknownOptions("a flow", flow, FLOW);
+  checkOptions("a flow", flow, FLOW);
   if (Array.isArray(flow.tenants) || flow.tenants instanceof Map) {
     throw new TypeError("tenants must be an object, such as { acme: { weight: 3 } }");
   }
@@ -48,7 +48,7 @@ export function writeFlow(flow: Flow): QueueFlow {
 }
 
 function writeTenant([name, tenant]: [string, Tenant]): QueueTenant {
-  warnOfUnknownOptions(`the tenant '${name}'`, tenant, TENANT);
+  checkOptions(`the tenant '${name}'`, tenant, TENANT);
   return { name, ...writeLimits(tenant), weight: finite("weight", tenant.weight), paused: tenant.paused };
 }
 

@@ -2,7 +2,7 @@
 import { types } from "node:util";
 import { durationText, optionalDuration } from "../base/durations.js";
 import type { QueueProduceItem } from "../base/messages.js";
-import { finite, warnOfUnknownOptions, type OptionNames } from "../base/option-checks.js";
+import { checkOptions, finite, type OptionNames } from "../base/option-checks.js";
 import { warnOnce } from "../base/warnings.js";
 import { writeAttributes, type Attribute } from "../values/attributes.js";
 import { encode } from "../values/payloads.js";
@@ -45,7 +45,7 @@ export interface ItemOptions {
   maxDelayMs?: number;
   /**
    * A duplicate that has begun its workflow counts as running, even while it waits for a signal or sleeps. It is then not
-   * replaced, and this item runs after it. This needs nodes of version 0.5.0. Default: true for strict tasks.
+   * replaced, and this item runs after it. Default: true for strict tasks.
    */
   protectStarted?: boolean;
 }
@@ -91,13 +91,8 @@ export const ITEM_OPTIONS: OptionNames<ItemOptions> = {
 export const NEW_ITEM: OptionNames<NewItem> = { payload: true, ...ITEM_OPTIONS };
 
 /** A leased item may be passed as it is, to forward it to another queue. */
-export function checkItem(
-  what: string,
-  item: object,
-  known: Readonly<Record<string, true>>,
-  check = warnOfUnknownOptions,
-): void {
-  if (!isLeased(item)) check(what, item, known);
+export function checkItem(what: string, item: object, known: Readonly<Record<string, true>>): void {
+  if (!isLeased(item)) checkOptions(what, item, known);
 }
 
 function isLeased(item: object): boolean {
@@ -129,8 +124,7 @@ export function writeItem(payload: unknown, item: ItemOptions): QueueProduceItem
   if (item.unique !== undefined) written.unique = uniqueText(item.unique);
   if (replace !== undefined) written.replace = replace;
   if (item.maxDelayMs !== undefined) written.max_delay = durationText("maxDelayMs", item.maxDelayMs);
-  if (item.protectStarted && (replace || (written.unique ?? (item.uniqueKey && "waiting")) === "waiting"))
-    written.protect_started = true;
+  if (item.protectStarted !== undefined) written.protect_started = item.protectStarted;
   return Object.assign(written, encode(payload));
 }
 

@@ -5,12 +5,6 @@ import type * as messages from "../base/messages.js";
 import { checkOptions } from "../base/option-checks.js";
 import type { MakeCall } from "./queue-declaration.js";
 
-const PHASES_BY_STATUS: Record<string, JobPhase> = {
-  scheduled: "delayed",
-  split: "waiting_for_parts",
-  redriven: "redriving",
-};
-
 /** The id that `produce` returned, or the alias that the producer chose. */
 export type JobRef = string | { readonly alias: string };
 
@@ -134,41 +128,15 @@ export async function cancelJobs(
 }
 
 export async function statusOf(call: MakeCall, queue: string, job: JobRef): Promise<JobStatus> {
-  const { state, status, item } = await find(call, { queue_name: queue, ...writeRef(job) });
+  const { status, item } = await find(call, { queue_name: queue, ...writeRef(job) });
   const { origin: id = "", attempts = 0, progress = "", error = "" } = item ?? {};
-  // Nodes of version 0.3.0 send no status.
-  const current = status ?? (state === "split" ? "waiting_for_parts" : state);
   const handler = item?.handler_job ? { handlerJob: item.handler_job } : {};
-  return { id, state: current as JobStatus["state"], attempts, progress, error, ...handler };
+  return { id, state: status as JobStatus["state"], attempts, progress, error, ...handler };
 }
 
 export async function phaseOf(call: MakeCall, queue: string, job: JobRef): Promise<JobPhase> {
-  const { state, status = state, item } = await find(call, { queue_name: queue, ...writeRef(job) });
-  if (item?.phase) return item.phase as JobPhase;
-  // Nodes before version 0.5.0 send no phase.
-  if (item?.retry_at && (status === "waiting" || status === "scheduled")) return "retrying";
-  return (PHASES_BY_STATUS[status] ?? status) as JobPhase;
-}
-
-/** Without a time, `storage/items.run` would end a wait for parts, and the job's `gather` would fail. */
-export async function runNow(call: MakeCall, queue: string, ids: readonly string[]): Promise<RescheduleResult> {
-  try {
-    return await moveJobs(call, { queue_name: queue, ids, protect_joins: true });
-  } catch (error) {
-    if (!(error instanceof QueratorError && error.message.includes("protect_joins"))) throw error;
-  }
-  // Nodes before version 0.5.0 do not have that field.
-  const joins = new Set<string>();
-  for (const id of ids) if ((await phaseOf(call, queue, id)) === "waiting_for_parts") joins.add(id);
-  const others = ids.filter((id) => !joins.has(id));
-  if (others.length === 0) return { skipped: [...joins], notFound: [] };
-  const { skipped, notFound } = await moveJobs(call, { queue_name: queue, ids: others });
-  return { skipped: [...joins, ...skipped], notFound };
-}
-
-export async function moveJobs(call: MakeCall, fields: Record<string, unknown>): Promise<RescheduleResult> {
-  const answer = await call<messages.StorageItemsRunResponse>("storage/items.run", fields);
-  return { skipped: answer.skipped ?? [], notFound: answer.not_found ?? [] };
+  const { item } = await find(call, { queue_name: queue, ...writeRef(job) });
+  return (item?.phase ?? "gone") as JobPhase;
 }
 
 export async function awaitedSignals(call: MakeCall, queue: string, job: JobRef): Promise<string[]> {
@@ -185,7 +153,8 @@ export async function find(call: MakeCall, fields: Record<string, unknown>): Pro
   try {
     return await call("storage/items.find", fields);
   } catch (error) {
-    if (error instanceof QueratorError && error.reason === "no-item") return { state: "gone", item: {} };
+    if (error instanceof QueratorError && error.reason === "no-item")
+      return { state: "gone", status: "gone", item: {} };
     throw error;
   }
 }

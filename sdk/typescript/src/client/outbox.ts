@@ -1,6 +1,5 @@
 import { Buffer } from "node:buffer";
 import type { QueueProduceItem } from "../base/messages.js";
-import { checkOptions } from "../base/option-checks.js";
 import { currentTrace } from "../base/telemetry.js";
 import { traced } from "../base/trace-context.js";
 import { warnOnce } from "../base/warnings.js";
@@ -30,7 +29,7 @@ export interface OutboxRow {
  */
 export function outboxRow<T>(queue: string, payload: T, options: ItemOptions & { strict?: boolean } = {}): OutboxRow {
   if (typeof queue !== "string") throw new TypeError(`queue must be a name, not ${typeof queue}`);
-  checkItem("the options of outboxRow", options, ROW_OPTIONS, checkOptions);
+  checkItem("the options of outboxRow", options, ROW_OPTIONS);
   const item = writeItem(payload, options);
   const trace = currentTrace();
   const { kind, utf8, ...others } = trace.traceparent ? traced(item, trace) : item;

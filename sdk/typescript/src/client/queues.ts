@@ -1,6 +1,6 @@
 import { optionalDuration, YEAR_MS } from "../base/durations.js";
 import type { QueueBacklog, QueueInfo } from "../base/messages.js";
-import { warnOfUnknownOptions, type OptionNames } from "../base/option-checks.js";
+import { checkOptions, type OptionNames } from "../base/option-checks.js";
 import { writeFlow, type Flow } from "./flow-control.js";
 
 const KEEP_MS_MAX = 10 * YEAR_MS;
@@ -47,7 +47,7 @@ export interface QueueOptions {
   topic?: boolean;
   /**
    * An item that has a group never dies or expires. If it is rejected or out of attempts, it is retried after
-   * `retryDelayMaxMs`, but at most a minute, and its group waits. It needs nodes of version 0.8.0. Default: false.
+   * `retryDelayMaxMs`, but at most a minute, and its group waits. Default: false.
    */
   strictOrder?: boolean;
 }
@@ -91,7 +91,7 @@ export const QUEUE_OPTIONS: OptionNames<QueueOptions> = {
 
 /** Returns only the fields that `options` sets. */
 export function writeQueue(name: string, options: QueueOptions): QueueInfo {
-  warnOfUnknownOptions("the options of a queue", options, QUEUE_OPTIONS);
+  checkOptions("the options of a queue", options, QUEUE_OPTIONS);
   const maxAttempts = options.maxAttempts === Infinity ? 0 : options.maxAttempts;
   const fields: QueueInfo = {
     queue_name: name,

@@ -1,6 +1,6 @@
 import { optionalDuration, parseDuration } from "../base/durations.js";
 import type { Schedule as Message } from "../base/messages.js";
-import { warnOfUnknownOptions, type OptionNames } from "../base/option-checks.js";
+import { checkOptions, type OptionNames } from "../base/option-checks.js";
 import { writeNewItem, type NewItem } from "./items.js";
 
 /** Adds an item at the times of `cron`, or of `everyMs`. */
@@ -66,7 +66,7 @@ const SCHEDULE: OptionNames<Schedule> = {
 const IGNORED = { next: undefined, lastAt: undefined, lastId: undefined, missed: undefined, skipped: undefined };
 
 export function writeSchedule(queue: string, schedule: Schedule): Message {
-  warnOfUnknownOptions("a schedule", { ...schedule, ...IGNORED }, SCHEDULE);
+  checkOptions("a schedule", { ...schedule, ...IGNORED }, SCHEDULE);
   const { name, cron, overlap, paused, note } = schedule;
   return {
     queue_name: queue,

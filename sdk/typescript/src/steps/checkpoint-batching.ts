@@ -49,7 +49,7 @@ export class StepCalls {
   readonly #client: Client;
   readonly #lanes = new Map<string, Lane>();
   readonly #jobs = new Map<string, Job>();
-  /** No batches are sent before this time, because an older node or a proxy has refused one. */
+  /** No batches are sent before this time, because a proxy has refused one. */
   #pausedUntil = 0;
 
   constructor(settings: Settings, closed: AbortSignal) {

@@ -133,8 +133,8 @@ export class Records {
   }
 
   #count(stored: Checkpoint | undefined, sign: 1 | -1): void {
-    // From version 0.5.0, the signals that are sent have an allowance of their own.
-    if (!stored || (this.leased.can_loop && stored.signal && !stored.timed_out)) return;
+    // The signals that are sent have an allowance of their own.
+    if (!stored || (stored.signal && !stored.timed_out)) return;
     this.#usage.count += sign;
     this.#usage.bytes += sign * Buffer.byteLength(stored.value ?? "");
     assert(this.#usage.count >= 0 && this.#usage.bytes >= 0, "a record was subtracted twice");

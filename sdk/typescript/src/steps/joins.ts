@@ -63,7 +63,7 @@ export class Gathers {
   }
 
   async #keepIfUnread(gather: string): Promise<void> {
-    const { records, leased } = this.context;
+    const { records } = this.context;
     const [name, scope] = [prefixed(PREFIX.parts, gather), this.#scopeOf(gather)];
     if (!scope || records.steps.has(gather) || records.steps.has(name)) return;
     const isUnclaimed = (each: string) => each.startsWith(PREFIX.parts) && !this.#called.has(each);
@@ -71,7 +71,7 @@ export class Gathers {
       throw new Reject(`the name of a gather changes in every attempt, and was '${gather}'; give it a fixed name`);
     }
     const ending = await this.#read();
-    const value = attempt(() => writeStepValue(ending, Boolean(leased.can_loop))) ?? JSON.stringify({ lost: true });
+    const value = attempt(() => writeStepValue(ending)) ?? JSON.stringify({ lost: true });
     await records.write({ ...scope.address(name), name, value });
   }
 

@@ -70,7 +70,7 @@ export class Loops {
   }
 
   async #begin(name: string, body: Body, initial: unknown, shape: Shape): Promise<Checkpoint> {
-    const { branches, records, leased, errors, values } = this.context;
+    const { branches, records, errors, values } = this.context;
     if (typeof body !== "function") throw new TypeError(`the loop '${name}' needs a function that runs one round`);
     checkName(name);
     if (Buffer.byteLength(name) > NAME_BYTES_MAX)
@@ -85,7 +85,6 @@ export class Loops {
     branches.claim(name);
     this.running = name;
     await this.context.prepare(name);
-    if (!leased.can_loop) throw branches.fail(new Error("item.loop needs Querator 0.5.0 on every node"));
     const stored = records.steps.get(PREFIX.loop + name);
     if (stored && stored.round! > 1) errors.tracker?.note("round-finished");
     return (

@@ -30,11 +30,11 @@ export class CheckedValues {
    * is stored before the job is rejected. Only a corrected schema lets a replay continue.
    */
   async encodeOutcome(name: string, value: unknown, shape: Shape): Promise<{ value: string; misfit?: string }> {
-    const { records, leased } = this.context;
+    const { records } = this.context;
     try {
       return { value: await this.#encode(name, value, shape) };
     } catch (cause) {
-      const text = shape.schema && attempt(() => writeStepValue(value, Boolean(leased.can_loop)));
+      const text = shape.schema && attempt(() => writeStepValue(value));
       const fits = async () => (await shape.read(records.decode({ name, value: text }))).unknown.length === 0;
       if (!text || (await fits().catch(() => false))) throw records.unstorable(name, cause);
       return { value: text, misfit: describe(cause) };
@@ -65,14 +65,14 @@ export class CheckedValues {
   }
 
   #encode(name: string, value: unknown, shape: Shape): string | Promise<string> {
-    const { records, leased, links } = this.context;
+    const { records, links } = this.context;
     // Steps had no schemas before 0.6, so no earlier program can rely on less strict checks for them.
     const strict = shape.schema ? "0.6" : links.rules.strict;
     const all = changesIn(value ?? null);
     // A handle is restored without a schema, and a misplaced `Again` has a message of its own.
     const changes = all.filter((each) => !(each.value instanceof Job || each.value instanceof Again));
     checkWritable(changes, strict);
-    const text = writeStepValue(value, Boolean(leased.can_loop), all);
+    const text = writeStepValue(value, all);
     const found = shape.schema
       ? shape.problemOf(records.decode({ name, value: text }), changes)
       : firstUnrestored(changes);

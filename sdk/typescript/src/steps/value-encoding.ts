@@ -8,14 +8,10 @@ import { checkedSize } from "../values/stored-values.js";
 
 const HANDLE = "querator:job";
 const KIB_MAX = 1024;
-const OLD_NODES_KIB_MAX = 64;
 
-/** `allowsLarge` says that all nodes have at least version 0.5.0. */
-export function writeStepValue(value: unknown, allowsLarge: boolean, changes = changesIn(value ?? null)): string {
-  // Workers of version 0.4.0 read the handle's own properties.
-  const withHandles = (each: unknown) => (each instanceof Job ? { ...each, [HANDLE]: each.stored() } : each);
-  const text = writeKnown(value ?? null, changes, "a checkpoint is JSON", withHandles);
-  return checkedSize("checkpoint", text, allowsLarge ? KIB_MAX : OLD_NODES_KIB_MAX);
+export function writeStepValue(value: unknown, changes = changesIn(value ?? null)): string {
+  const withHandles = (each: unknown) => (each instanceof Job ? { [HANDLE]: each.stored() } : each);
+  return checkedSize("checkpoint", writeKnown(value ?? null, changes, "a checkpoint is JSON", withHandles), KIB_MAX);
 }
 
 export function readStepValue(stored: Checkpoint, call: MakeCall): unknown {

@@ -3,7 +3,7 @@ import { warnOnce } from "../base/warnings.js";
 import type { StepContext } from "./attempt-state.js";
 import { PLACES, PREFIX } from "./checkpoint-names.js";
 
-/** Every version of a node takes a value of this size. */
+/** The record is written again before each step that follows a wait, so it must stay small. */
 const BYTES_MAX = 64 * 1024;
 
 /** The stored names of a wait, and of the latest step that the handler had got before it. */

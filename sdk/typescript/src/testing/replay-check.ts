@@ -142,14 +142,14 @@ class StraightRun {
   ): Promise<unknown> {
     const shapes = loopShapes(options);
     const begun = this.#saved.get(PREFIX.loop + loop);
-    let stored: Checkpoint = begun ?? { name: loop, value: writeStepValue(initial, true) };
+    let stored: Checkpoint = begun ?? { name: loop, value: writeStepValue(initial) };
     for (let number = begun?.round ?? 1; !stored.finished; number++) {
       const returned = await currentRound.run(new Scope({ loop, number }), async () => {
         await this.#outcome("loop", loop);
         return body(await this.#read(stored, shapes.state));
       });
       const finished = !(returned instanceof Again);
-      stored = { name: loop, finished, value: writeStepValue(finished ? returned : returned.state, true) };
+      stored = { name: loop, finished, value: writeStepValue(finished ? returned : returned.state) };
     }
     return this.#read(stored, shapes.result);
   }
@@ -159,7 +159,7 @@ class StraightRun {
   }
 
   #save(name: string, value: unknown): void {
-    this.#saved.set(scope().storedName(name), { name, value: writeStepValue(value, true) });
+    this.#saved.set(scope().storedName(name), { name, value: writeStepValue(value) });
   }
 }
 

@@ -156,7 +156,7 @@ export class FakeRunner {
   #lease(job: FakeJob): QueueLeaseItem {
     Object.assign(job, { started: true, waitsFor: undefined, attempts: job.attempts + 1 });
     if (!this.store.keeps(job.queue)) return leased(job);
-    return { ...leased(job), has_checkpoints: true, can_loop: true, last_attempt: this.#isLastAttempt(job) };
+    return { ...leased(job), has_checkpoints: true, last_attempt: this.#isLastAttempt(job) };
   }
 
   #isLastAttempt(job: FakeJob): boolean {

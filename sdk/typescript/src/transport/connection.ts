@@ -149,6 +149,7 @@ export class Connection {
   }
 
   #request({ name, fields, traceparent }: Call, timeoutMs: number, routeKey?: string): Request {
+    // Previous release: without `fields=all`, a node of 0.8.0 hides fields, and deletes a queue that has items.
     const headers: Record<string, string> = { accept: "application/json;fields=all" };
     if (this.#settings.apiKey) headers.authorization = `Bearer ${this.#settings.apiKey}`;
     if (this.#settings.userAgent) headers["user-agent"] = `${this.#settings.userAgent} ${USER_AGENT}`;

@@ -1,5 +1,5 @@
 import { checkedMs } from "../base/durations.js";
-import { warnOfUnknownOptions, type OptionNames } from "../base/option-checks.js";
+import { checkOptions, type OptionNames } from "../base/option-checks.js";
 import { checkedTls } from "./tls.js";
 
 /** How a client reaches the nodes. */
@@ -55,7 +55,7 @@ const CLIENT_OPTIONS: OptionNames<ClientOptions> = {
 };
 
 export function settingsOf(url: string | readonly string[] | undefined, options: ClientOptions): Settings {
-  warnOfUnknownOptions("the options of a client", options, CLIENT_OPTIONS);
+  checkOptions("the options of a client", options, CLIENT_OPTIONS);
   url ??= process.env.QUERATOR_URL || "http://localhost:2319";
   const urls = Array.from(typeof url === "string" ? url.split(",") : url, (each) => each.trim().replace(/\/+$/, ""));
   if (urls.length === 0 || !urls.every((each) => /^https?:\/\/[^@?#]+$/i.test(each) && URL.canParse(each))) {

@@ -18,7 +18,7 @@ export function writeAttributes(attributes: object): ItemAttribute[] | undefined
       ? { name, type, text: value }
       : { name, type, bytes: Buffer.from(value).toString("base64") };
   });
-  // A forwarded item has an empty object here, and nodes before 0.3.0 refuse the field.
+  // A forwarded item has an empty object here.
   return written.length > 0 ? written : undefined;
 }
 

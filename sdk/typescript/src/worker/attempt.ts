@@ -1,6 +1,6 @@
 import { maskFor, type Mask } from "../base/credentials.js";
 import { runAsCurrent, type CurrentJob } from "../base/current-job.js";
-import { keepsNothing, QueratorError } from "../base/errors.js";
+import { QueratorError } from "../base/errors.js";
 import type { FailedJob, QueueLeaseItem, QueuePartsResponse } from "../base/messages.js";
 import { Done, Split } from "../base/outputs.js";
 import { attempt, describe, verdictOf, withHold, type Verdict } from "../base/verdicts.js";
@@ -137,14 +137,11 @@ export class Attempt implements CurrentJob {
   }
 
   /** Finished work must not fail because of a result that nobody can read. */
-  async #withoutUnstorableResult(done: Done): Promise<Done> {
+  #withoutUnstorableResult(done: Done): Done {
     try {
       writeValue("result", done.result);
       return done;
     } catch (error) {
-      // Nodes of version 0.3.0 keep results without saying so in a lease.
-      const asking = this.links.call("queue.checkpoints", { queue_name: this.item.queue, id: this.item.id });
-      if (!(await asking.then(() => false, keepsNothing))) return done;
       this.#warn("the result cannot be stored, and is dropped because the queue keeps no results", {
         error: describe(error),
       });

@@ -62,7 +62,7 @@ export class Deliveries {
     this.#limits = limits;
     this.#holds = holds;
     this.#keeper = keeper;
-    this.#settler = new Settler(connection, (message, values) => report({ type: "warn", message, values }), refiller);
+    this.#settler = new Settler(connection, refiller);
   }
 
   /** Resolves when the handlers of all delivered items have started. */

@@ -2,7 +2,7 @@ import { availableParallelism } from "node:os";
 import { isMainThread } from "node:worker_threads";
 import { checkedMs, TIMER_MS_MAX } from "../base/durations.js";
 import type { Logger } from "../base/log.js";
-import { warnOfUnknownOptions, type OptionNames } from "../base/option-checks.js";
+import { checkOptions, type OptionNames } from "../base/option-checks.js";
 import { STEP_RULES, type StepRules } from "../base/strictness.js";
 import { ITEMS_MAX } from "../client/batching.js";
 import { Client } from "../client/client.js";
@@ -92,7 +92,7 @@ const PREFETCH_PER_PROCESS = 32;
 const CANCEL_GRACE_MS_MAX = 86_400_000;
 
 export function planOf(queues: readonly string[], options: WorkerOptions): Plan {
-  warnOfUnknownOptions("the options of a worker", options, WORKER_OPTIONS);
+  checkOptions("the options of a worker", options, WORKER_OPTIONS);
   const { client = new Client(), graceMs = 25_000, cancelGraceMs = 5000, maxRuntimeMs, trace = "parent" } = options;
   const hasProcesses = options.processes !== undefined;
   const { concurrency = hasProcesses ? availableParallelism() : 10 } = options;

@@ -1,7 +1,6 @@
 import { Buffer } from "node:buffer";
 import { durationText } from "../base/durations.js";
 import { QueratorError } from "../base/errors.js";
-import type { Warn } from "../base/log.js";
 import type { QueueLeaseResponse, QueueRetryItem } from "../base/messages.js";
 import { firstSampled } from "../base/trace-context.js";
 import { ERROR_BYTES_MAX, holdMsOf, verbOf, type Verdict } from "../base/verdicts.js";
@@ -13,7 +12,6 @@ import type { Completion } from "./polling.js";
 
 export const CALL_BYTES_MAX = 200_000;
 const TRY_MS_MIN = 60_000;
-const UNKNOWN_FIELD = 455;
 
 /** An item's share of a call. */
 export interface Settlement extends Share, Result {
@@ -32,11 +30,9 @@ export interface Refiller {
 /** Reports the results of items to the nodes, in as few calls as possible. */
 export class Settler {
   readonly #gatherer: Gatherer<Settlement, boolean>;
-  #hasWarnedOfHold = false;
 
   constructor(
     private readonly connection: Connection,
-    private readonly warn: Warn,
     private readonly refiller?: Refiller,
   ) {
     this.#gatherer = new Gatherer((batch) => this.send(batch), CALL_BYTES_MAX, refiller?.gather);
@@ -98,21 +94,10 @@ export class Settler {
       return answer.details?.ids?.split(",") ?? [];
     } catch (error) {
       if (!(error instanceof QueratorError)) throw error;
-      const isTooOld = error.outcome === "not-executed" && (error.code === UNKNOWN_FIELD || error.reason === "too-old");
-      if (isTooOld && call.fields?.hold) return this.#repeatWithoutHold(call, leases);
       if (call.name !== "queue.split" || error.reason !== "not-leased") throw error;
       noteCancelled(leases, error.details.cancelled?.split(","));
       return [leases[0]!.item.id];
     }
-  }
-
-  #repeatWithoutHold(call: Call, leases: Lease[]): Promise<string[]> {
-    if (!this.#hasWarnedOfHold) {
-      this.#hasWarnedOfHold = true;
-      this.warn("a node is too old for hold; the items are released without it", { queue: leases[0]!.queue });
-    }
-    call.fields = { ...call.fields, hold: undefined };
-    return this.#repeat(call, leases);
   }
 }
 

@@ -1,7 +1,6 @@
 // Converts a `Done` or `Split` to the fields of its request.
 import { optionalDuration } from "../base/durations.js";
 import type { QueueProduceItem } from "../base/messages.js";
-import { checkOptions } from "../base/option-checks.js";
 import { Done, Gather, Split, Wait, type NextItem, type Output } from "../base/outputs.js";
 import { traced, type Carrier } from "../base/trace-context.js";
 import { describe, Reject } from "../base/verdicts.js";
@@ -42,7 +41,7 @@ function writeItems(items: readonly NextItem[], trace: Carrier): QueueProduceIte
     throw new RangeError(`a handler can return up to ${ITEMS_MAX} follow-ups or parts, not ${items.length}`);
   }
   const written = items.map(({ queue, ...item }) => {
-    checkItem("an item", item, NEW_ITEM, checkOptions);
+    checkItem("an item", item, NEW_ITEM);
     const fields = orReject("a follow-up or part", () => writeItem(item.payload, item));
     fields.queue_name = queue;
     return trace.traceparent ? traced(fields, trace) : fields;

@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { GiveBack, QueratorError, Reject } from "querator";
+import { GiveBack, Reject } from "querator";
 import { runItem } from "querator/testing";
 import { nodeTest, until } from "../support.js";
 
@@ -47,18 +47,4 @@ nodeTest("a worker survives whatever a handler or the logger throws", async ({ c
   // A retry can be counted after the next attempt has completed.
   await until(() => worker.counts.completed === values.length && worker.counts.retried >= values.length);
   assert.deepEqual([worker.counts.retried, fallback.mock.callCount()], [values.length, values.length]);
-});
-
-test("a message gives the reason only if the node sends none", () => {
-  for (const [message, reason] of [
-    ["invalid storage id; 'a' does not exist", "no-item"],
-    ["invalid alias; 'a' does not exist", "no-item"],
-    ["alias is invalid; no item has the alias 'a'", "no-item"],
-    ["invalid storage id; 'a': Valid encoded KSUIDs are 27 characters", ""],
-    ["item(s) cannot be split; 'a' is not marked as leased", "not-leased"],
-    ["queue keeps nothing; set keep on 'a'", "no-keep"],
-  ]) {
-    assert.equal(new QueratorError(message, { code: 400 }).reason, reason);
-    assert.equal(new QueratorError(message, { code: 400, details: { reason: "other" } }).reason, "other");
-  }
 });

@@ -1,14 +1,13 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { Client, Done, Worker } from "querator";
+import { Client, Done, GiveBack, Worker } from "querator";
 import { FakeQueue, runItem } from "querator/testing";
 import { processWarnings, tapped } from "../support.js";
 
 const item = { payload: 1 };
 
-test("a misspelt option causes one warning, which names the right one", async (t) => {
-  const warnings = processWarnings(t);
-  const { client } = tapped(() => Response.json({}));
+test("a misspelt option is refused with the name of the right one", async () => {
+  const { client, calls } = tapped(() => Response.json({}));
   const mistakes = {
     delayMs: () => client.produce("q", 1, { delay: 60_000 }),
     idempotencyKey: () => client.produce("q", 1, { jobId: "a" }),
@@ -22,16 +21,14 @@ test("a misspelt option causes one warning, which names the right one", async (t
     maxLeased: () => client.setFlow("q", { tenants: { a: { max_leased: 1 } } }),
     timeoutMs: async () => new Client(undefined, { timeout: 1 }),
     graceMs: async () => new Worker("q", () => {}, { grace: 1 }),
+    hold: async () => new GiveBack(1, { Hold: true }),
     attempts: () => runItem(() => {}, 1, { attempt: 2 }),
   };
   for (const [right, mistake] of Object.entries(mistakes)) {
-    await mistake();
-    await mistake();
-    assert.match(warnings.pop(), new RegExp(`did you mean '${right}'`));
-    assert.deepEqual(warnings, []);
+    await assert.rejects(mistake, { name: "TypeError", message: new RegExp(`did you mean '${right}'`) });
   }
-  await client.produceAll("q", [item], { delayMs: 1 });
-  assert.match(warnings.pop(), /the options are idempotencyKey/);
+  await assert.rejects(client.produceAll("q", [item], { delayMs: 1 }), /the options are idempotencyKey/);
+  assert.deepEqual(calls, []);
 });
 
 test("a redrive with a misspelt filter is refused, because it would move all items", async () => {
@@ -77,13 +74,9 @@ test("a leased item can be forwarded as it is", async () => {
   );
 });
 
-test("an item can be the options of its own payload", async (t) => {
-  const warnings = processWarnings(t);
+test("an item can be the options of its own payload", async () => {
   const [fake, mail] = [new FakeQueue(), { payload: 7, kind: "k" }];
   await fake.client.produce("q", mail.payload, mail);
-  assert.deepEqual(fake.items("q")[0].kind, "k");
-  assert.deepEqual(warnings, []);
-  await fake.client.produce("q", 8, mail);
-  assert.equal(fake.items("q")[1].payload, 8);
-  assert.match(warnings.pop(), /unknown option 'payload'/);
+  await assert.rejects(fake.client.produce("q", 8, mail), /unknown option 'payload'/);
+  assert.deepEqual(fake.items("q"), [mail]);
 });

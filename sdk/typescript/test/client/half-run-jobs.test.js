@@ -1,7 +1,7 @@
 // What producers and operators can do to a workflow that has begun.
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { Client, Reject, Tasks, TaskWorker } from "querator";
+import { Reject, Tasks, TaskWorker } from "querator";
 import { FakeQueue } from "querator/testing";
 import { bothTest, redrive } from "../worlds.js";
 
@@ -87,51 +87,6 @@ bothTest("a dead job stores a signal for its resume", async ({ client, tasks, de
   await redrive(client, deadQueue, { ids: [job.id] });
   await reaches(job, "completed");
   assert.equal(await result(job), 7);
-});
-
-test("only jobs on which protectStarted has an effect send it, because older nodes refuse it", async () => {
-  const fake = new FakeQueue();
-  const task = new Tasks("q", { client: fake.client, strict: true }).task("t");
-  const all = [
-    {},
-    { group: "g" },
-    { unique: "done" },
-    { uniqueKey: "a", unique: 1000 },
-    { uniqueKey: "b" },
-    { uniqueKey: "c", replace: true },
-  ];
-
-  for (const options of all) await task.enqueue({}, options);
-
-  assert.deepEqual(
-    fake.items("q").map((item) => item.protectStarted ?? false),
-    [false, false, false, false, true, true],
-  );
-});
-
-test("on an older node, phase is derived, and reschedule still leaves a join alone", async () => {
-  const found = {
-    join: { state: "split" },
-    delayed: { state: "scheduled", status: "scheduled", item: {} },
-    failed: { state: "waiting", status: "waiting", item: { retry_at: "2030-01-01T00:00:00Z" } },
-  };
-  const moved = [];
-  const fetch = async (_, { body }) => {
-    const { id, ids, protect_joins } = JSON.parse(body);
-    if (protect_joins) return Response.json({ code: 455, message: 'unknown field "protect_joins"' }, { status: 455 });
-    moved.push(...(ids ?? []));
-    return Response.json(found[id] ?? {});
-  };
-  const [client, ids] = [new Client("http://localhost", { fetch }), Object.keys(found)];
-
-  assert.deepEqual(await client.reschedule("q", ids), { skipped: ["join"], notFound: [] });
-
-  assert.deepEqual(moved, ["delayed", "failed"]);
-  assert.deepEqual(await Promise.all(ids.map((id) => client.phase("q", id))), [
-    "waiting_for_parts",
-    "delayed",
-    "retrying",
-  ]);
 });
 
 test("a part that expires in a fake ends its join, and the default timeout does not apply", async () => {

@@ -3,7 +3,7 @@ import { once } from "node:events";
 import { test } from "node:test";
 import { Gone, JobCancelled, newAlias, Reject } from "querator";
 import { FakeQueue } from "querator/testing";
-import { nodeTest, tapped, until } from "../support.js";
+import { nodeTest, refusal, tapped, until } from "../support.js";
 import { bothTest, redrive, taskTest } from "../worlds.js";
 
 bothTest("a job is found, moved and cancelled by its alias", async ({ client, tasks }) => {
@@ -72,19 +72,13 @@ nodeTest(
   },
 );
 
-nodeTest(
-  "a node that refuses the check for cancels does not disturb a handler",
-  async ({ client, queue, start, warnings }) => {
-    const message = 'unknown field "check_only"';
-    const old = tapped((send, number) =>
-      old.calls[number - 1].check_only ? Response.json({ code: 455, message }, { status: 455 }) : send(),
-    );
-    await client.produce(queue, 1);
-    const worker = start(() => until(() => old.calls.some((call) => call.check_only)), { client: old.client });
-    await until(() => worker.counts.completed === 1);
-    assert.doesNotMatch(warnings.join(), /cannot extend|lost/);
-  },
-);
+nodeTest("a failed check for cancels does not disturb a handler", async ({ client, queue, start, warnings }) => {
+  const tap = tapped((send, number) => (tap.calls[number - 1].check_only ? refusal(500) : send()));
+  await client.produce(queue, 1);
+  const worker = start(() => until(() => tap.calls.some((call) => call.check_only)), { client: tap.client });
+  await until(() => worker.counts.completed === 1);
+  assert.doesNotMatch(warnings.join(), /cannot extend|lost/);
+});
 
 bothTest("cancelling a job cancels its parts", async ({ client, tasks, serve, reaches }) => {
   const [video, segment] = [tasks.task("video"), tasks.task("segment")];

@@ -1,7 +1,6 @@
 import assert from "node:assert/strict";
-import { test } from "node:test";
-import { Client, Reject, RetryLater } from "querator";
-import { nodeTest, refusal, stored, tapped, until, url } from "../support.js";
+import { Reject, RetryLater } from "querator";
+import { nodeTest, stored, until } from "../support.js";
 
 nodeTest("an update changes only what it names", async ({ client, queue, newQueue }) => {
   const name = await newQueue({ deadQueue: queue, leaseTimeoutMs: 5000, flow: { rate: 3 } });
@@ -87,48 +86,27 @@ nodeTest("a deploy does not resume a paused schedule", async ({ client, queue })
   await assert.rejects(client.pauseSchedule(queue, "night"), /has no schedule 'night'/);
 });
 
-test("a pause also stays on a node that does not know keep_paused", async () => {
-  const answers = [
-    Response.json({ code: 455, message: 'unknown field "keep_paused"' }, { status: 455 }),
-    Response.json({ items: [{ name: "n", paused: true }] }),
-    Response.json({ name: "n", paused: true }),
-  ];
-  const { client, calls } = tapped((_, number) => answers[number - 1]);
-  await client.putSchedule("q", { name: "n", item: { payload: 1 }, cron: "@daily" });
-  assert.deepEqual([calls[2].paused, calls[2].keep_paused], [true, undefined]);
+nodeTest("putQueue creates a queue and then applies what is given", async ({ client, queue }) => {
+  const [name, results] = [`${queue}-put`, []];
+  for (const options of [{ leaseTimeoutMs: 5000 }, {}, { maxAttempts: 3 }])
+    results.push(await client.putQueue(name, options));
+  const { lease_timeout, max_attempts, dead_queue } = await client.call("queues.info", { queue_name: name });
+  for (const each of [name, `${name}-dead`]) await client.deleteQueue(each);
+  assert.deepEqual(results, ["created", "unchanged", "updated"]);
+  assert.deepEqual([lease_timeout, max_attempts, dead_queue], ["5s", 3, `${name}-dead`]);
 });
 
-for (const oldNode of [false, true]) {
-  nodeTest(`putQueue creates a queue and then applies what is given${oldNode ? ", on 0.2" : ""}`, async ({ queue }) => {
-    const missing = (target) => oldNode && target.endsWith("/queues.put");
-    const client = new Client(url, {
-      fetch: async (target, request) => (missing(target) ? refusal(501) : fetch(target, request)),
-    });
-    const [name, results] = [`${queue}-put`, []];
-    for (const options of [{ leaseTimeoutMs: 5000 }, {}, { maxAttempts: 3 }])
-      results.push(await client.putQueue(name, options));
-    const { lease_timeout, max_attempts, dead_queue } = await client.call("queues.info", { queue_name: name });
-    for (const each of [name, `${name}-dead`]) await client.deleteQueue(each);
-    assert.deepEqual(results, ["created", "unchanged", "updated"]);
-    assert.deepEqual([lease_timeout, max_attempts, dead_queue], ["5s", 3, `${name}-dead`]);
-  });
-
-  nodeTest(`putQueue neither resumes tenants nor starts to delete${oldNode ? ", on 0.2" : ""}`, async ({ queue }) => {
-    const missing = (target) => oldNode && target.endsWith("/queues.put");
-    const client = new Client(url, {
-      fetch: async (target, request) => (missing(target) ? refusal(501) : fetch(target, request)),
-    });
-    const [name, paused] = [`${queue}-put`, true];
-    await client.putQueue(name, { flow: { tenants: { a: { paused }, b: { paused }, c: { paused } } } });
-    const declared = { a: { weight: 2 }, c: { paused: false }, "": { rate: 5 } };
-    await client.putQueue(name, { deadQueue: "", flow: { tenants: declared } });
-    const { tenants } = await client.getFlow(name);
-    const { max_attempts = 0 } = await client.call("queues.info", { queue_name: name });
-    for (const each of [name, `${name}-dead`]) await client.deleteQueue(each);
-    assert.deepEqual(tenants, { a: { weight: 2, paused }, b: { rate: 5, paused }, c: {}, "": { rate: 5 } });
-    assert.equal(max_attempts, 0);
-  });
-}
+nodeTest("putQueue neither resumes tenants nor starts to delete", async ({ client, queue }) => {
+  const [name, paused] = [`${queue}-put`, true];
+  await client.putQueue(name, { flow: { tenants: { a: { paused }, b: { paused }, c: { paused } } } });
+  const declared = { a: { weight: 2 }, c: { paused: false }, "": { rate: 5 } };
+  await client.putQueue(name, { deadQueue: "", flow: { tenants: declared } });
+  const { tenants } = await client.getFlow(name);
+  const { max_attempts = 0 } = await client.call("queues.info", { queue_name: name });
+  for (const each of [name, `${name}-dead`]) await client.deleteQueue(each);
+  assert.deepEqual(tenants, { a: { weight: 2, paused }, b: { rate: 5, paused }, c: {}, "": { rate: 5 } });
+  assert.equal(max_attempts, 0);
+});
 
 nodeTest("a queue's durations have the limits of a node", async ({ client, newQueue, start }) => {
   const longest = {

@@ -8,7 +8,7 @@ import { Again, Done, Reject, RetryLater, Tasks, Worker } from "querator";
 import { FakeQueue, runItem } from "querator/testing";
 import { z } from "zod";
 import { copyError, isCompleteCopy, storeError } from "../../dist/steps/earlier-modes/error-copies.js";
-import { nodeTest, processWarnings, root, tapped, until } from "../support.js";
+import { nodeTest, processWarnings, root, until } from "../support.js";
 import { bothTest, simulate } from "../worlds.js";
 
 const DAY_MS = 86_400_000;
@@ -219,17 +219,6 @@ test("mistakes with loops reject the job", async () => {
     assert.match(error, expected);
     assert.deepEqual([state, attempts], ["dead", 1]);
   }
-});
-
-nodeTest("a loop has no effect while a node is too old", async ({ client, newQueue, start }) => {
-  const queue = await newQueue({ keepMs: 60_000 });
-  const hide = async (answer) => new Response((await answer.text()).replaceAll('"can_loop"', '"unknown"'), answer);
-  start((item) => item.loop("a", assert.fail, 0), {
-    queues: queue,
-    client: tapped((send) => send().then(hide)).client,
-  });
-  const { id } = await client.produce(queue, 0);
-  await until(async () => /needs Querator 0.5.0/.test((await client.status(queue, id)).error));
 });
 
 test("the comparison finds a cursor that skips a pause, and a race with either winner", async () => {

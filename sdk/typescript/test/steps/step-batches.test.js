@@ -1,7 +1,7 @@
 // Concurrent steps share requests, but not their errors.
 import assert from "node:assert/strict";
 import { Done } from "querator";
-import { nodeTest, refusal, tapped, until } from "../support.js";
+import { nodeTest, tapped, until } from "../support.js";
 
 const JOBS = 8;
 const isBatch = ({ target }) => String(target).endsWith("/queue.checkpoint.batch");
@@ -48,12 +48,7 @@ nodeTest("steps do not run again if the response to their batch is lost", async 
   assert.deepEqual([ended, singles], [JOBS, 2 * JOBS]);
 });
 
-for (const [name, answer] of [
-  ["an older node", () => refusal(501)],
-  ["a cluster with an older node", () => refusal(400, { reason: "too-old" })],
-  ["a proxy", () => new Response("Forbidden", { status: 403 })],
-]) {
-  nodeTest(`steps are sent one by one after ${name} has refused a batch`, async (world) => {
-    assert.deepEqual(await runJobs(world, answer), { ended: JOBS, batches: 1, singles: 2 * JOBS });
-  });
-}
+nodeTest("steps are sent one by one after a proxy has refused a batch", async (world) => {
+  const refuse = () => new Response("Forbidden", { status: 403 });
+  assert.deepEqual(await runJobs(world, refuse), { ended: JOBS, batches: 1, singles: 2 * JOBS });
+});

@@ -233,20 +233,13 @@ test("a worker writes only the handlers that differ, and fails if it cannot", as
   const start = (final) => fake.run(new TaskWorker([order.onFailure(() => {}, { final })]));
   await start(false);
   const call = fake.client.call.bind(fake.client);
-  let refusing;
+  const refusing = new Client("http://localhost", { fetch: async () => refusal(403, { reason: "no-permission" }) });
   t.mock.method(fake.client, "call", (name, fields) =>
-    (fields.failure_handlers ? refusing.call : call).call(refusing, name, fields),
+    fields.failure_handlers ? refusing.call(name, fields) : call(name, fields),
   );
 
-  for (const [code, reason, advice] of [
-    [403, "no-permission", /apply: failure_handlers: \[ { "kind": "order", "final": true } \]/],
-    [400, "too-old", /0\.5\.0 on every node/],
-    [455, "", /0\.5\.0 on every node/],
-  ]) {
-    refusing = new Client("http://localhost", { fetch: async () => refusal(code, { reason }) });
-    await start(false);
-    await assert.rejects(start(true), advice);
-  }
+  await start(false);
+  await assert.rejects(start(true), /apply: failure_handlers: \[ { "kind": "order", "final": true } \]/);
 });
 
 test("a worker refuses a forgotten handler, but only warns if the queue has it", async () => {

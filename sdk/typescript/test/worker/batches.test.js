@@ -235,24 +235,6 @@ const WORKERS = [
 ];
 
 for (const [Type, options] of WORKERS) {
-  test(`a ${Type.name} releases without the hold if a node is too old for it`, async (t) => {
-    const answers = { a: refusal(455), b: refusal(400, { reason: "too-old" }), c: refusal(500) };
-    const node = scripted(
-      { q: [[{ id: "a" }], [{ id: "b" }], [{ id: "c" }]] },
-      ({ ids, hold }) => hold && answers[ids[0]],
-    );
-    const handler = () => Promise.reject(new GiveBack(5, { hold: true }));
-
-    const { worker, logger } = start(t, "q", handler, { client: node.client, concurrency: 1, ...options }, Type);
-    await until(() => settled(worker) === 3);
-
-    const expected = ["a 5ms 1000ms", "a 5ms", "b 5ms 1000ms", "b 5ms", "c 5ms 1000ms"].map(
-      (each) => `release ${each}`,
-    );
-    assert.deepEqual([node.outcomes, worker.counts.released], [expected, 2]);
-    assert.equal(logger.find(/a node is too old for hold/).length, 1);
-  });
-
   nodeTest(
     `a ${Type.name} releases what waits for a slot, and leases it when one is free`,
     async ({ client, queue, newQueue, t }) => {

@@ -52,7 +52,7 @@ export class BatchLoop extends Loop {
       this.changed();
     });
     this.#calls = new RunningCalls(plan, keeper, this.#monitor, report);
-    const dependencies = { settler: new Settler(connection, warn), keeper, limits: new QueueLimits(plan, connection) };
+    const dependencies = { settler: new Settler(connection), keeper, limits: new QueueLimits(plan, connection) };
     this.#outcomes = new BatchOutcomes(dependencies, report, (error) => this.fail(error));
     this.#intake = new Intake(plan, connection, new Prefetch(plan), {
       received: (queue, answer, waitedMs) => this.#accept(queue, answer, waitedMs),

@@ -1,4 +1,4 @@
-// What programs that were written for version 0.2.0 rely on.
+// A replaced global fetch, and the unusual values that the client accepts.
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { Client, withSchema } from "querator";
@@ -44,11 +44,10 @@ nodeTest("a limit can be Infinity, null or an integer in a string", async ({ cli
   assert.deepEqual([stored.max_attempts ?? 0, stored.flow.max_leased ?? 0, stored.flow.group_batch], [0, 0, 2]);
 });
 
-test("options can be false, and a time can come from a date library", async () => {
+test("a time can come from a date library", async () => {
   const fake = new FakeQueue();
-  await fake.client.produce("q", 1, false);
   await fake.client.produce("q", 2, { at: { toISOString: () => "2040-01-01T00:00:00Z" } });
-  assert.deepEqual(fake.items("q"), [{ payload: 1 }, { payload: 2, at: new Date("2040-01-01") }]);
+  assert.deepEqual(fake.items("q"), [{ payload: 2, at: new Date("2040-01-01") }]);
 });
 
 nodeTest("a worker can read all text as JSON, and report no stack traces", async ({ client, queue, start }) => {
