@@ -82,9 +82,6 @@ final class ClusterReadings {
         "cluster_swaps",
         "Swaps of two partitions that this node started as the leader.",
         member::swaps);
-    metrics.deprecatedGauge("cluster_moves", () -> view.get().moves());
-    metrics.deprecatedGauge("cluster_renewals_late", member::lateRenewals);
-    metrics.deprecatedGauge("cluster_terms", member::terms);
     member.onChange(readings::see);
   }
 

@@ -19,7 +19,6 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
-import org.junit.jupiter.params.provider.ValueSource;
 
 /// Holds the alerts, the Grafana board, the KEDA examples and the chart's test against a node.
 final class MonitoringIT {
@@ -73,15 +72,6 @@ final class MonitoringIT {
             Stream.of("left", "silent", "refused", "restarted")
                 .map("cluster_failover_seconds_count{cause=\"%s\"} 0"::formatted)
                 .toList());
-  }
-
-  @ParameterizedTest
-  @ValueSource(strings = {"cluster_moves", "cluster_renewals_late", "cluster_terms"})
-  void aReleasedGaugeStaysBesideItsCounter(String name) {
-    assertThat(samples.lines())
-        .contains("# TYPE " + name + "_total counter", "# TYPE " + name + " gauge")
-        .anyMatch(line -> line.startsWith(name + "_total "))
-        .anyMatch(line -> line.startsWith(name + " "));
   }
 
   static Stream<String> queries() throws IOException {

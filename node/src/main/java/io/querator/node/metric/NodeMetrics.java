@@ -16,7 +16,6 @@ import io.micrometer.prometheusmetrics.PrometheusMeterRegistry;
 import io.prometheus.metrics.core.metrics.CounterWithCallback;
 import io.prometheus.metrics.core.metrics.GaugeWithCallback;
 import io.prometheus.metrics.core.metrics.Info;
-import io.prometheus.metrics.expositionformats.PrometheusTextFormatWriter;
 import io.prometheus.metrics.model.registry.PrometheusRegistry;
 import io.querator.api.quota.Quotas;
 import io.querator.client.message.Outbox;
@@ -44,9 +43,6 @@ public final class NodeMetrics implements AutoCloseable {
   private final PrometheusRegistry prometheus = new PrometheusRegistry();
   private final PrometheusMeterRegistry meters =
       new PrometheusMeterRegistry(PrometheusConfig.DEFAULT, prometheus, Clock.SYSTEM);
-
-  /// A registry rejects a gauge `x` beside a counter `x_total`, although the text format allows it.
-  private final PrometheusRegistry deprecated = new PrometheusRegistry();
 
   private final JvmGcMetrics collections = new JvmGcMetrics();
   private final TurnMeasures turns = new TurnMeasures(prometheus);
@@ -85,12 +81,12 @@ public final class NodeMetrics implements AutoCloseable {
     GaugeWithCallback.builder()
         .name("namespace_quota_used_ratio")
         .help("How much of a quota is in use across the cluster. 1 means all of it.")
-        // Kubernetes adds its own label "namespace", and Prometheus then renames ours.
-        .labelNames("namespace", "querator_namespace", "quota")
+        // Kubernetes adds its own label "namespace", so ours needs another name.
+        .labelNames("querator_namespace", "quota")
         .callback(gauge ->
             quotas.ratios(
                 settings.queuesMax(),
-                (namespace, kind, ratio) -> gauge.call(ratio, namespace, namespace, kind.field())))
+                (namespace, kind, ratio) -> gauge.call(ratio, namespace, kind.field())))
         .register(prometheus);
   }
 
@@ -195,15 +191,6 @@ public final class NodeMetrics implements AutoCloseable {
         .register(prometheus);
   }
 
-  /// Keeps a released gauge for existing queries, beside the counter `name_total` that replaces it.
-  public void deprecatedGauge(String name, LongSupplier value) {
-    GaugeWithCallback.builder()
-        .name(name)
-        .help("Deprecated: use " + name + "_total.")
-        .callback(gauge -> gauge.call((double) value.getAsLong()))
-        .register(deprecated);
-  }
-
   /// Registers the metrics for the expiry and the failed reloads of a listener's certificate.
   public void certificate(
       String listener,
@@ -266,7 +253,6 @@ public final class NodeMetrics implements AutoCloseable {
     ByteArrayOutputStream text = new ByteArrayOutputStream(64 << 10);
     try {
       meters.scrape(text);
-      PrometheusTextFormatWriter.create().write(text, deprecated.scrape());
     } catch (IOException e) {
       throw new UncheckedIOException(e);
     }

@@ -70,7 +70,7 @@ class KeysClusterIT {
   /// Of a metric that may be more than 1, since a limit may be passed for a moment.
   private static final Pattern USED_UP =
       Pattern.compile(
-          "namespace_quota_used_ratio\\{namespace=\"two-items\",querator_namespace=\"two-items\",quota=\"items\"} [1-9]");
+          "namespace_quota_used_ratio\\{querator_namespace=\"two-items\",quota=\"items\"} [1-9]");
 
   /// Tests that make partitions move come last: quotas miss the items of one that is on its way.
   private static final int LAST = Order.DEFAULT + 1;
