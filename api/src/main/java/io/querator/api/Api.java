@@ -2,18 +2,21 @@ package io.querator.api;
 
 import com.google.protobuf.Message;
 import io.querator.client.Call;
+import io.querator.client.RefusalCode;
 import io.querator.client.ReplyCode;
+import io.querator.client.release.AddedFields;
 import java.util.Collection;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 
 /// The entry point for every call of the API, whichever transport brings it. Thread-safe.
 ///
 /// [#call] does everything that surrounds a call: it checks that the node is serving, bounds the
-/// number of concurrent calls, refuses features that older nodes lack, records metrics, and writes
-/// the audit log. The handler then checks permissions and quotas, and routes the call to the node
-/// that owns the partition. Code inside a node makes a call like this:
+/// number of concurrent calls, refuses fields that some node does not know, records metrics, and
+/// writes the audit log. The handler then checks permissions and quotas, and routes the call to the
+/// node that owns the partition. Code inside a node makes a call like this:
 ///
 /// ```java
 /// Reply reply = api.call(Call.QUEUE_PRODUCE, request, RequestContext.of(caller));
@@ -23,7 +26,7 @@ public final class Api {
       "The change is stored, but may be missing from the audit log, because the node cannot write its log.";
 
   private final CallHandlers handlers;
-  private final FeatureCheck features;
+  private final BooleanSupplier allNodesAreNew;
   private final Policy policy;
   private final AtomicInteger inFlight = new AtomicInteger();
 
@@ -35,9 +38,10 @@ public final class Api {
   public record Policy(
       Runnable servingCheck, int callsMax, CallObserver metrics, AccessObserver audit) {}
 
-  public Api(CallHandlers handlers, FeatureCheck features, Policy policy) {
+  /// @param allNodesAreNew whether every node of the cluster runs this release
+  public Api(CallHandlers handlers, BooleanSupplier allNodesAreNew, Policy policy) {
     this.handlers = handlers;
-    this.features = features;
+    this.allNodesAreNew = allNodesAreNew;
     this.policy = policy;
   }
 
@@ -45,7 +49,7 @@ public final class Api {
   public Api whileStarting() {
     return new Api(
         handlers,
-        features,
+        allNodesAreNew,
         new Policy(() -> {}, policy.callsMax(), policy.metrics(), policy.audit()));
   }
 
@@ -98,10 +102,19 @@ public final class Api {
   private <Q extends Message, A extends Message> A execute(
       Call<Q, A> call, Q request, RequestContext context) {
     context.begin(call, request);
-    features.check(call, request);
+    checkAllNodesKnow(request);
     A answer = handlers.of(call).handle(request, context);
     context.access().verify();
     return answer;
+  }
+
+  /// The call may be forwarded to a node of the previous release, which would ignore added fields.
+  private void checkAllNodesKnow(Message request) {
+    Optional<String> added = AddedFields.CURRENT.usedBy(request);
+    if (added.isPresent() && !allNodesAreNew.getAsBoolean()) {
+      throw Refusals.invalid(
+          RefusalCode.TOO_OLD, added.get() + " cannot be used; a node of the cluster is too old");
+    }
   }
 
   /// The calls that have a handler.

@@ -3,12 +3,19 @@ package io.querator.api;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.querator.api.wiring.FeatureGate;
+import com.google.protobuf.DescriptorProtos.FileDescriptorProto;
+import com.google.protobuf.Descriptors.Descriptor;
+import com.google.protobuf.Descriptors.DescriptorValidationException;
+import com.google.protobuf.Descriptors.FileDescriptor;
+import com.google.protobuf.DynamicMessage;
+import com.google.protobuf.Message;
+import com.google.protobuf.TextFormat;
 import io.querator.client.Call;
 import io.querator.client.ReplyCode;
 import io.querator.client.message.QueueClearRequest;
 import io.querator.client.message.QueueReloadRequest;
 import io.querator.client.message.Reply;
+import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Supplier;
@@ -19,11 +26,12 @@ final class ApiTest {
 
   private final List<ReplyCode> measured = new ArrayList<>();
   private final List<ReplyCode> audited = new ArrayList<>();
+  private boolean allNodesAreNew = true;
 
   private Api api(Runnable servingCheck, CallHandler<QueueClearRequest, Reply> handler) {
     return new Api(
         CallHandlers.builder().on(Call.QUEUE_CLEAR, handler).build(),
-        FeatureGate.OPEN,
+        () -> allNodesAreNew,
         new Api.Policy(
             servingCheck,
             1,
@@ -98,5 +106,31 @@ final class ApiTest {
     assertThatThrownBy(() -> clear(api)).isInstanceOf(IllegalStateException.class);
 
     assertThat(measured).containsExactly(ReplyCode.INTERNAL_SERVICE_ERROR);
+  }
+
+  @Test
+  @SuppressWarnings("unchecked") // The request is refused before its type matters.
+  void refusesOnlyAnAddedFieldWhileANodeIsOld() throws IOException, DescriptorValidationException {
+    allNodesAreNew = false;
+    Api api = api(() -> {}, ApiTest::checked);
+    var call = (Call<Message, Reply>) (Call<?, Reply>) Call.QUEUE_CLEAR;
+    Message added = withAddedField();
+
+    assertThat(clear(api)).isEqualTo(Refusals.DONE);
+    assertThatThrownBy(() -> api.call(call, added, RequestContext.of(Caller.ANYONE)))
+        .isInstanceOfSatisfying(
+            ReplyException.class, e -> assertThat(e.details()).containsEntry("reason", "too-old"))
+        .hasMessageContaining("added cannot be used; a node of the cluster is too old");
+  }
+
+  /// A request whose only field has the first number of this release.
+  private static Message withAddedField() throws IOException, DescriptorValidationException {
+    FileDescriptorProto file =
+        TextFormat.parse(
+            "message_type { name: 'Request' field { name: 'added' number: 800 type: TYPE_BOOL } }",
+            FileDescriptorProto.class);
+    Descriptor type =
+        FileDescriptor.buildFrom(file, new FileDescriptor[0]).getMessageTypes().getFirst();
+    return DynamicMessage.newBuilder(type).setField(type.findFieldByNumber(800), true).build();
   }
 }

@@ -168,11 +168,6 @@ public class TurnBenchmark {
   /// No item of the benchmark dies or is redriven.
   private static final class NoTransfers implements TransferTargets {
     @Override
-    public boolean supportsBatches() {
-      throw unexpected();
-    }
-
-    @Override
     public boolean exists(TransferSender sender) {
       throw unexpected();
     }

@@ -70,8 +70,8 @@ final class HttpTransport {
     if (!route.key().isEmpty()) {
       headers.put(Placement.ROUTE_HEADER, route.key());
     }
-    Optional<AddedFields.Use> added = AddedFields.newestIn(request);
-    String type = added.map(use -> use.release().contentType()).orElse(PROTOBUF);
+    Optional<String> added = AddedFields.CURRENT.usedBy(request);
+    String type = added.isPresent() ? AddedFields.CONTENT_TYPE : PROTOBUF;
     headers.put("Content-Type", type);
     Attempt<A> attempt =
         exchange(
@@ -79,9 +79,7 @@ final class HttpTransport {
             timeout,
             call.answer() instanceof QueueLeaseResponse,
             response -> read(call.answer(), uri, response));
-    return added.isPresent() && refusesContentType(attempt, type)
-        ? tooOld(added.get().field())
-        : attempt;
+    return added.isPresent() && refusesContentType(attempt, type) ? tooOld(added.get()) : attempt;
   }
 
   private static boolean refusesContentType(Attempt<?> attempt, String type) {

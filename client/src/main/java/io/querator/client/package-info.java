@@ -31,7 +31,7 @@
 ///
 /// - The API calls: `QueratorClient`
 /// - Declares queues: `QueueDeclaration`
-/// - Fields of the SQS API: `MessageId`, `SqsFields`
+/// - Message ids of the SQS API: `MessageId`
 @NullMarked
 package io.querator.client;
 

@@ -15,7 +15,7 @@ info:
     **Requests.** Every call is a `POST`. The query string is ignored, and a trailing slash makes a different path.
     `Content-Type` is `application/json` (the default, also for `*/*` and `application/*`) or `application/protobuf`, which is the
     binary encoding of the message named by `x-protobuf-message` (proto3, package `querator`).
-    `application/vnd.querator.v0.3+protobuf` is the same encoding, but nodes before version 0.3.0 refuse it instead of ignoring the
+    `application/vnd.querator.v0.9+protobuf` is the same encoding, but nodes of earlier releases refuse it instead of ignoring the
     fields that they do not know. Anything after the first `;` or `,`
     in that header is ignored. Only `Accept` decides the encoding of the response: the first listed type if it is supported, and
     otherwise the supported type with the highest `q`. Every `GET` path also supports `HEAD`.
@@ -191,7 +191,6 @@ paths:
         - 400 request timeout is invalid; minimum timeout is '10ms' but '<d>' was requested
         - '400 lease timeout is invalid; <go text> - expected format: 30s, 8m or 1h'
         - 400 lease timeout is invalid; must be between '0s' and '24h' but '<d>' was requested
-        - 400 lease_timeout and no_wait cannot be used; a node of the cluster is too old
         - 454 namespace quota exceeded; '<n>' allows <limit> calls a second, try again later
         - 400 duplicate client id; a client cannot make multiple leased requests to the same queue
         - 454 namespace quota exceeded; '<n>' allows <limit> waiting calls, try again later
@@ -235,7 +234,6 @@ paths:
         '500': {$ref: '#/components/responses/InternalError'}
       x-messages:
         - $ref: '#/components/x-messages/transport'
-        - 400 done cannot be used; a node of the cluster is too old
         - 400 done is invalid; '<id>' is listed twice
         - 400 result is invalid; cannot be greater than '65536' bytes
         - 400 result is invalid; cannot contain a NUL character
@@ -248,8 +246,6 @@ paths:
         - 400 alias is invalid; set keep on '<q>'
         - 454 namespace quota exceeded; '<n>' allows <limit> items, try again later
         - 400 done is invalid; cannot be given with 'follow'
-        - 400 extend, release, next and partial cannot be used; a node of the cluster is too old
-        - 400 follow cannot be used; a node of the cluster is too old
         - $ref: '#/components/x-messages/queueName'
         - 400 partition is invalid; '<p>' is not a valid partition
         - '400 request timeout is invalid; <go text> - expected format: 900ms, 5m or 15m'
@@ -298,7 +294,6 @@ paths:
         '500': {$ref: '#/components/responses/InternalError'}
       x-messages:
         - $ref: '#/components/x-messages/transport'
-        - 400 extend, release, next and partial cannot be used; a node of the cluster is too old
         - $ref: '#/components/x-messages/queueName'
         - 400 partition is invalid; '<p>' is not a valid partition
         - 400 items is invalid; list of items cannot be empty
@@ -308,7 +303,6 @@ paths:
         - 400 delay is invalid; cannot be negative
         - 400 delay is invalid; maximum is '8760h0m0s' but '<d>' was requested
         - 400 delay is invalid; give either 'delay' or 'retry_at'
-        - 400 delay and error are invalid; a node of the cluster is too old
         - 400 error is invalid; cannot contain a NUL character
         - 400 retry_at is invalid; not within the years 1 to 9999
         - 400 invalid storage id; '<id>' does not exist
@@ -363,8 +357,6 @@ paths:
         - 400 progress is invalid; cannot be greater than '256' bytes
         - 400 progress is invalid; cannot contain a NUL character
         - 400 check_only is invalid; cannot be given with 'exact' or 'follow'
-        - 400 extend, release, next and partial cannot be used; a node of the cluster is too old
-        - 400 exact and follow cannot be used; a node of the cluster is too old
         - $ref: '#/components/x-messages/queueName'
         - 400 partition is invalid; '<p>' is not a valid partition
         - '400 request timeout is invalid; <go text> - expected format: 900ms, 5m or 15m'
@@ -412,7 +404,6 @@ paths:
         '500': {$ref: '#/components/responses/InternalError'}
       x-messages:
         - $ref: '#/components/x-messages/transport'
-        - 400 extend, release, next and partial cannot be used; a node of the cluster is too old
         - $ref: '#/components/x-messages/queueName'
         - 400 partition is invalid; '<p>' is not a valid partition
         - '400 request timeout is invalid; <go text> - expected format: 900ms, 5m or 15m'
@@ -476,7 +467,6 @@ paths:
         '500': {$ref: '#/components/responses/InternalError'}
       x-messages:
         - $ref: '#/components/x-messages/transport'
-        - 400 done cannot be used; a node of the cluster is too old
         - 400 done is invalid; '<id>' is listed twice
         - 400 result is invalid; cannot be greater than '65536' bytes
         - 400 result is invalid; cannot contain a NUL character
@@ -489,7 +479,6 @@ paths:
         - 400 alias is invalid; set keep on '<q>'
         - 454 namespace quota exceeded; '<n>' allows <limit> items, try again later
         - 400 queue is a topic; subscribe a queue to '<q>'
-        - 400 extend, release, next and partial cannot be used; a node of the cluster is too old
         - $ref: '#/components/x-messages/queueName'
         - 400 partition is invalid; '<p>' is not a valid partition
         - '400 request timeout is invalid; <go text> - expected format: 900ms, 5m or 15m'
@@ -550,7 +539,6 @@ paths:
       x-messages:
         - $ref: '#/components/x-messages/transport'
         - $ref: '#/components/x-messages/queueName'
-        - 400 split, parts and wait cannot be used; a node of the cluster is too old
         - 400 partition is invalid; '<p>' is not a valid partition
         - '400 request timeout is invalid; <go text> - expected format: 900ms, 5m or 15m'
         - 400 request timeout is invalid; maximum timeout is '15m' but '<d>' was requested
@@ -635,7 +623,6 @@ paths:
       x-messages:
         - $ref: '#/components/x-messages/transport'
         - $ref: '#/components/x-messages/queueName'
-        - 400 split, parts and wait cannot be used; a node of the cluster is too old
         - '400 invalid storage id; ''<id>'': <ksuid text>'
         - 400 invalid storage id; '<id>' does not exist
         - 400 limit is invalid; must be 0 to 1000
@@ -691,7 +678,6 @@ paths:
         - 400 after_outbox is invalid; it needs 'alias', because an outbox row has no id yet
         - 454 the job may still be in an outbox; <text>, see `querator doctor`
         - $ref: '#/components/x-messages/queueName'
-        - 400 split, parts and wait cannot be used; a node of the cluster is too old
         - '400 invalid storage id; ''<id>'': <ksuid text>'
         - '400 request timeout is invalid; <go text> - expected format: 30s, 5m or 24h'
         - 400 request timeout is invalid; cannot be negative
@@ -752,7 +738,6 @@ paths:
         - 400 after_outbox is invalid; it needs 'alias', because an outbox row has no id yet
         - 454 the job may still be in an outbox; <text>, see `querator doctor`
         - $ref: '#/components/x-messages/queueName'
-        - 400 queue.cancel cannot be used; a node of the cluster is too old
         - 400 ids is invalid; give either 'ids' or 'alias'
         - 400 alias is invalid; must be 1 to 128 visible ASCII characters
         - 400 alias is invalid; set keep on '<q>'
@@ -812,7 +797,6 @@ paths:
       x-messages:
         - $ref: '#/components/x-messages/transport'
         - $ref: '#/components/x-messages/queueName'
-        - 400 queue.checkpoint cannot be used; a node of the cluster is too old
         - '400 request timeout is invalid; <go text> - expected format: 900ms, 5m or 15m'
         - 400 request timeout is invalid; maximum timeout is '15m' but '<d>' was requested
         - 400 request timeout is invalid; minimum timeout is '10ms' but '<d>' was requested
@@ -831,8 +815,6 @@ paths:
         - 400 finished is invalid; to end a loop, give it as name instead of loop
         - 400 round is invalid; a loop cannot use replace, or rejected without finished
         - 400 round is invalid; a step needs the current round of its loop, and a loop needs its next round and a name that no step has
-        - 400 loops cannot be used; a node of the cluster is too old
-        - 400 value is invalid; cannot be greater than '65536' bytes; a node of the cluster is too old
         - 400 name is invalid; an item cannot have more than '64' unfinished loops
         - 400 item(s) cannot be checkpointed; '<id>' is not marked as leased
         - 400 queue keeps nothing; set keep on '<q>'
@@ -885,7 +867,6 @@ paths:
       x-messages:
         - $ref: '#/components/x-messages/transport'
         - $ref: '#/components/x-messages/queueName'
-        - 400 queue.checkpoint.batch cannot be used; a node of the cluster is too old
         - 400 partition is invalid; '<p>' is not a valid partition
         - '400 request timeout is invalid; <go text> - expected format: 900ms, 5m or 15m'
         - 400 request timeout is invalid; maximum timeout is '15m' but '<d>' was requested
@@ -940,7 +921,6 @@ paths:
         - 400 after_outbox is invalid; it needs 'alias', because an outbox row has no id yet
         - 454 the job may still be in an outbox; <text>, see `querator doctor`
         - $ref: '#/components/x-messages/queueName'
-        - 400 queue.signal cannot be used; a node of the cluster is too old
         - '400 request timeout is invalid; <go text> - expected format: 900ms, 5m or 15m'
         - 400 request timeout is invalid; maximum timeout is '15m' but '<d>' was requested
         - 400 request timeout is invalid; minimum timeout is '10ms' but '<d>' was requested
@@ -1004,7 +984,6 @@ paths:
       x-messages:
         - $ref: '#/components/x-messages/transport'
         - $ref: '#/components/x-messages/queueName'
-        - 400 queue.checkpoints cannot be used; a node of the cluster is too old
         - 400 pivot is invalid; must be the next of the previous page
         - 400 of_failed_job is invalid; '<id>' is not the job of a failure handler
         - 400 checkpoints are gone; the failed job '<id>' was redriven or deleted, or is no longer kept where its handler runs
@@ -1049,7 +1028,6 @@ paths:
       x-messages:
         - $ref: '#/components/x-messages/transport'
         - $ref: '#/components/x-messages/queueName'
-        - 400 subscriptions cannot be used; a node of the cluster is too old
         - 400 queue keeps nothing; set keep on '<q>'
         - 400 to is invalid; cannot be empty
         - 400 to is invalid; no such queue named '<q>'
@@ -1144,7 +1122,6 @@ paths:
       x-messages:
         - $ref: '#/components/x-messages/transport'
         - $ref: '#/components/x-messages/queueName'
-        - 400 subscriptions cannot be used; a node of the cluster is too old
   /v1/queue.pause:
     post:
       tags: [queue]
@@ -1183,7 +1160,6 @@ paths:
         - 400 pause is invalid; one of 'lease', 'produce' must be true
         - 400 note is invalid; cannot be greater than '2000' characters
         - 400 note is invalid; cannot contain a NUL character
-        - 400 queue settings are invalid; a node of the cluster is too old
   /v1/queue.resume:
     post:
       tags: [queue]
@@ -1217,7 +1193,6 @@ paths:
       x-messages:
         - $ref: '#/components/x-messages/transport'
         - $ref: '#/components/x-messages/queueName'
-        - 400 queue settings are invalid; a node of the cluster is too old
   /v1/queue.redrive:
     post:
       tags: [queue]
@@ -1291,8 +1266,6 @@ paths:
         - 400 error_match is invalid; must be 'exact', 'contains' or 'cause', and needs 'error'
         - 400 ids is invalid; cannot have more than 1000 ids
         - '400 invalid storage id; ''<id>'': <ksuid text>'
-        - 400 error_match and ids cannot be used; a node of the cluster is too old
-        - 400 redrive is invalid; a node of the cluster is too old
         - 400 redrive is invalid; '<id>' of '<q>' is under way, wait for its end or use redrives.stop
         - $ref: '#/components/x-messages/partition'
   /v1/redrives.list:
@@ -1440,7 +1413,6 @@ paths:
         - 400 tenant is invalid; <as in queue.produce>
         - 400 group is invalid; <as in queue.produce>
         - 400 headers is invalid; <as in queue.produce>
-        - 400 attributes, trace_header, deduplication_id and unique_scope cannot be used; a node of the cluster is too old
         - 400 overlap is invalid; must be 'skip', 'queue' or 'allow'
         - '400 catch_up is invalid; <go text> - expected format: 30s, 5m or 24h'
         - 400 catch_up is invalid; cannot be negative
@@ -1452,9 +1424,7 @@ paths:
         - 400 note is invalid; cannot contain a NUL character
         - 400 note is invalid; cannot be greater than '2000' bytes
         - 400 schedule is invalid; a queue may have 1000 schedules of 4 MiB together
-        - 400 L and ? cannot be used in cron; a node of the cluster is too old
         - 400 request is invalid; the storage refuses its data
-        - 400 schedules cannot be used; a node of the cluster is too old
         - 454 request timeout; the request was not finished in time, try again
         - $ref: '#/components/x-messages/partition'
         - 400 alias is invalid; must be 1 to 128 visible ASCII characters
@@ -1503,7 +1473,6 @@ paths:
         - $ref: '#/components/x-messages/transport'
         - $ref: '#/components/x-messages/queueName'
         - 400 limit is invalid; limit cannot be negative
-        - 400 schedules cannot be used; a node of the cluster is too old
         - 454 request timeout; the request was not finished in time, try again
         - $ref: '#/components/x-messages/partition'
   /v1/schedules.delete:
@@ -1543,7 +1512,6 @@ paths:
         - 400 name is invalid; cannot contain a NUL character
         - 400 name is invalid; cannot be greater than '200' bytes
         - 400 name is invalid; cannot contain control or invisible characters
-        - 400 schedules cannot be used; a node of the cluster is too old
         - 454 request timeout; the request was not finished in time, try again
         - $ref: '#/components/x-messages/partition'
   /v1/schedules.run:
@@ -1598,7 +1566,6 @@ paths:
         - 454 queue is paused
         - 454 namespace quota exceeded; '<n>' allows <limit> calls a second, try again later
         - 454 namespace quota exceeded; '<n>' allows <limit> items, try again later
-        - 400 schedules cannot be used; a node of the cluster is too old
         - 454 request timeout; the request was not finished in time, try again
         - $ref: '#/components/x-messages/partition'
   /v1/push.put:
@@ -1663,7 +1630,6 @@ paths:
         - 400 in_flight is invalid; must be between 1 and 1000
         - 400 format is invalid; must be 'plain', 'cloudevents' or 'cloudevents-json'
         - 400 tenants is invalid; at most 1000 can be listed, and one without a name stands for all others
-        - 400 push cannot be used; a node of the cluster is too old
         - 454 internal error, try your request again
   /v1/push.delete:
     post:
@@ -1698,7 +1664,6 @@ paths:
       x-messages:
         - $ref: '#/components/x-messages/transport'
         - $ref: '#/components/x-messages/queueName'
-        - 400 push cannot be used; a node of the cluster is too old
         - 454 internal error, try your request again
   /v1/dead.overview:
     post:
@@ -1707,7 +1672,7 @@ paths:
       summary: Summarises dead-letter queues by kind and error, and shows the progress of redrives.
       description: |
         The counts come from the memory of all nodes. To group the items, a queue is read for up to about 100,000 items or two
-        seconds. Partitions that are not being served are left out. Groups are absent while any node is too old to compute them.
+        seconds. Partitions that are not being served are left out.
         Use `queue.redrive` with `dry_run` to see what a redrive would move.
       x-body-max-bytes: 256000
       x-body-max-text: 250.0KiB
@@ -1790,7 +1755,6 @@ paths:
         - 400 tenant is invalid; cannot be greater than '500' characters
         - 400 group is invalid; cannot contain a NUL character
         - 400 group is invalid; cannot be greater than '500' characters
-        - 400 tenant and group are invalid; a node of the cluster is too old
         - 454 request timeout; the request was not finished in time, try again
         - $ref: '#/components/x-messages/partition'
   /v1/queue.reload:
@@ -1973,7 +1937,6 @@ paths:
         - $ref: '#/components/x-messages/queueName'
         - 400 sample is invalid; must be 0 to 10000
         - 400 limit is invalid; must be 0 to 20
-        - 400 queue.failures cannot be used; a node of the cluster is too old
   /v1/queues.put:
     post:
       tags: [queues]
@@ -2022,7 +1985,6 @@ paths:
       x-messages:
         - $ref: '#/components/x-messages/newQueue'
         - 400 queue has changed; read '<n>' again, and repeat your change
-        - 400 keep and topic cannot be used; a node of the cluster is too old
         - '400 keep is invalid; <go text> - expected format: 30s, 5m or 24h'
         - 400 keep is invalid; cannot be negative
         - 400 keep is invalid; maximum is '87600h0m0s' but '<d>' was requested
@@ -2033,7 +1995,6 @@ paths:
         - $ref: '#/components/x-messages/failureHandlers'
         - 400 keep is invalid; delete the subscriptions of the queue first
         - 400 queue does not exist; no such queue named '<n>'
-        - 400 queues.put cannot be used; a node of the cluster is too old
         - 400 dead_queue is invalid; '<d>' belongs to another namespace
   /v1/queues.plan:
     post:
@@ -2116,7 +2077,6 @@ paths:
         '500': {$ref: '#/components/responses/InternalError'}
       x-messages:
         - $ref: '#/components/x-messages/newQueue'
-        - 400 keep and topic cannot be used; a node of the cluster is too old
         - '400 keep is invalid; <go text> - expected format: 30s, 5m or 24h'
         - 400 keep is invalid; cannot be negative
         - 400 keep is invalid; maximum is '87600h0m0s' but '<d>' was requested
@@ -2161,7 +2121,6 @@ paths:
       x-messages:
         - $ref: '#/components/x-messages/transport'
         - 400 queue has changed; read '<n>' again, and repeat your change
-        - 400 keep and topic cannot be used; a node of the cluster is too old
         - '400 keep is invalid; <go text> - expected format: 30s, 5m or 24h'
         - 400 keep is invalid; cannot be negative
         - 400 keep is invalid; maximum is '87600h0m0s' but '<d>' was requested
@@ -2221,7 +2180,6 @@ paths:
         - 400 tenant '<t>' is invalid; burst cannot be negative
         - 400 tenant '<t>' is invalid; burst needs a rate
         - 400 tenants is invalid; '<t>' is listed twice
-        - 400 tenants with the same hash cannot have separate rules; a node of the cluster is too old
         - $ref: '#/components/x-messages/queueOptions'
         - 400 reference field is invalid; cannot be greater than '2000' characters
         - 400 reference is invalid; cannot contain a NUL character
@@ -2232,8 +2190,6 @@ paths:
         - 400 lease timeout is invalid; cannot be empty
         - 400 expire timeout is invalid; cannot be empty
         - 400 lease timeout is too long; <l> cannot be greater than the expire timeout <e>
-        - 400 queue settings are invalid; a node of the cluster is too old
-        - 400 flow is invalid; a node of the cluster is too old
         - 400 partitions is invalid; there are too many partitions
         - 453 service is shutting down
         - 454 internal error, try your request again
@@ -2475,7 +2431,6 @@ paths:
         - 400 tenant is invalid; cannot be greater than '500' characters
         - 400 group is invalid; cannot contain a NUL character
         - 400 group is invalid; cannot be greater than '500' characters
-        - 400 tenant and group are invalid; a node of the cluster is too old
         - $ref: '#/components/x-messages/queueName'
         - 400 partition is invalid; '<p>' is not a valid partition
         - '400 invalid storage id; ''<id>'': <ksuid text>'
@@ -2527,7 +2482,6 @@ paths:
         - 400 tenant is invalid; cannot be greater than '500' characters
         - 400 group is invalid; cannot contain a NUL character
         - 400 group is invalid; cannot be greater than '500' characters
-        - 400 tenant and group are invalid; a node of the cluster is too old
         - $ref: '#/components/x-messages/queueName'
         - 400 partition is invalid; '<p>' is not a valid partition
         - '400 invalid storage id; ''<id>'': <ksuid text>'
@@ -2596,12 +2550,9 @@ paths:
         - '400 group is invalid; cannot be greater than ''500'' characters'
         - 400 unique_key is invalid; cannot contain a NUL character
         - 400 unique_key is invalid; cannot be greater than '500' characters
-        - 400 unique_key cannot be used; a node of the cluster is too old
         - $ref: '#/components/x-messages/itemAttributes'
         - '400 is_leased is invalid; an item of a group must wait for its turn, import it without a lease'
         - '400 partition is invalid; the tenant or group of item <i> lies in partition <p>, import it there or use queue.produce'
-        - '400 tenant and group are invalid; a node of the cluster is too old'
-        - 400 priority is invalid; a node of the cluster is too old
         - 400 lease_deadline is invalid; not within the years 1 to 9999
         - 400 expire_deadline is invalid; not within the years 1 to 9999
         - 454 namespace quota exceeded; '<n>' allows <limit> items, try again later
@@ -2701,7 +2652,6 @@ paths:
         - 400 partition is invalid; '<p>' is not a valid partition
         - 400 ids is invalid; must have 1 to 1000 ids
         - '400 invalid storage id; ''<id>'': <ksuid text>'
-        - 400 storage/items.run cannot be used; a node of the cluster is too old
         - 454 request timeout; the request was not finished in time, try again
         - $ref: '#/components/x-messages/partition'
         - 400 delay is invalid; give either 'delay' or 'enqueue_at'
@@ -2820,7 +2770,6 @@ paths:
         '500': {$ref: '#/components/responses/InternalError'}
       x-messages:
         - $ref: '#/components/x-messages/transport'
-        - 400 newer_than and the state kept cannot be used; a node of the cluster is too old
         - '400 newer_than is invalid; <go text> - expected format: 30s, 5m or 24h'
         - 400 newer_than is invalid; cannot be negative
         - 400 newer_than is invalid; maximum is '87600h0m0s' but '<d>' was requested
@@ -2831,15 +2780,11 @@ paths:
         - 400 outcome is invalid; must be 'completed', 'dead' or 'cancelled', with the state 'kept'
         - $ref: '#/components/x-messages/queueName'
         - 400 state is invalid; must be one of 'waiting', 'leased', 'scheduled', 'retrying', 'delayed', 'kept', 'waiting_for_parts', 'waiting_for_signal', 'sleeping', 'cancelled'
-        - 400 the states waiting_for_parts, waiting_for_signal and sleeping cannot be used; a node of the cluster is too old
-        - 400 the state cancelled cannot be used; a node of the cluster is too old
         - 400 sort is invalid; must be 'attempts' or empty, and cannot be given with 'from'
-        - 400 cause, sort and the states retrying and delayed cannot be used; a node of the cluster is too old
         - 400 tenant is invalid; cannot contain a NUL character
         - 400 tenant is invalid; cannot be greater than '500' characters
         - 400 group is invalid; cannot contain a NUL character
         - 400 group is invalid; cannot be greater than '500' characters
-        - 400 items cannot be searched; a node of the cluster is too old
         - 400 texts is invalid; at most 10 texts of 256 bytes each
         - '400 older_than is invalid; <go text> - expected format: 30s, 5m or 24h'
         - 400 older_than is invalid; cannot be negative
@@ -2958,7 +2903,6 @@ paths:
         - 400 partition is invalid; '<p>' is not a valid partition
         - 400 storage is invalid; storage cannot be empty
         - 400 storage does not exist; no such storage named '<s>'
-        - 400 partitions cannot be moved; a node of the cluster is too old
         - 454 internal error, try your request again
   /v1/partitions.list:
     post:
@@ -3039,7 +2983,6 @@ paths:
         - 400 storage is invalid; storage cannot be empty
         - 400 storage is invalid; no other storage takes new partitions
         - 400 storage does not exist; no such storage named '<s>'
-        - 400 partitions cannot be moved; a node of the cluster is too old
         - 454 internal error, try your request again
   /v1/outboxes.list:
     post:
@@ -3084,7 +3027,6 @@ paths:
         '500': {$ref: '#/components/responses/InternalError'}
       x-messages:
         - $ref: '#/components/x-messages/transport'
-        - 400 outboxes cannot be used; a node of the cluster is too old
   /v1/namespaces.create:
     post:
       tags: [access]
@@ -4329,7 +4271,6 @@ components:
       - '400 delay is invalid; <go text> - expected format: 30s, 5m or 24h'
       - 400 delay is invalid; cannot be negative
       - 400 delay is invalid; maximum is '8760h0m0s' but '<d>' was requested
-      - 400 headers and delay are invalid; a node of the cluster is too old
       - 400 priority is invalid; must be between 1 and 5
       - '400 tenant is invalid; cannot contain a NUL character'
       - '400 tenant is invalid; cannot be greater than ''500'' characters'
@@ -4337,7 +4278,6 @@ components:
       - '400 group is invalid; cannot be greater than ''500'' characters'
       - 400 unique_key is invalid; cannot contain a NUL character
       - 400 unique_key is invalid; cannot be greater than '500' characters
-      - 400 unique_key cannot be used; a node of the cluster is too old
       - 400 unique_scope is invalid; must be 'group' or 'partition'
       - 400 unique_scope is invalid; 'partition' needs a unique_key and a duration in 'unique', and no 'replace'
       - $ref: '#/components/x-messages/itemAttributes'
@@ -4349,13 +4289,10 @@ components:
       - '400 group is invalid; ''unique'' and ''replace'' need one, which says what items are the same'
       - '400 unique is invalid; a time must be between ''1ms'' and ''24h'''
       - '400 unique is invalid; <go text> - expected format: waiting, done, 10m or 24h'
-      - '400 tenant and group are invalid; a node of the cluster is too old'
-      - 400 priority is invalid; a node of the cluster is too old
       - 400 headers is invalid; 'push-url' must be below <url or prefixes>
       - 400 headers is invalid; 'push-keys' must be one or two labels of 1 to 32 characters of a-z and 0-9, such as '2 1'
       - 400 tenant is invalid; a queue that pushes to prefixes needs one
     itemAttributes:
-      - 400 attributes, trace_header, deduplication_id and unique_scope cannot be used; a node of the cluster is too old
       - 400 trace_header is invalid; cannot contain the character <c>
       - 400 trace_header is invalid; cannot be greater than '4096' bytes
       - 400 deduplication_id is invalid; cannot contain the character <c>
@@ -4369,7 +4306,6 @@ components:
       - 400 attributes is invalid; '<name>' must have a value in '<field>', and no other
       - 400 attributes is invalid; the text of '<name>' must be a decimal number
     queueOptions:
-      - 400 drop_expired, tags and sqs cannot be used; a node of the cluster is too old
       - 400 tags is invalid; a queue can have 50 tags but received <n>
       - 400 tags is invalid; cannot contain a NUL character
       - 400 tags is invalid; a key has 1 to 128 characters, and a value at most 256
@@ -4377,7 +4313,6 @@ components:
       - 400 sqs is invalid; cannot be greater than '65536' bytes
       - 400 strict_order is invalid; an SQS queue, or another queue with drop_expired, cannot have it
     failureHandlers:
-      - 400 failure_handlers cannot be used; a node of the cluster is too old
       - 400 failure_handlers is invalid; each entry needs the kind of the jobs that it handles
       - 400 failure_handlers is invalid; the kind '<kind>' may occur only once
       - 400 failure_handlers is invalid; the handler for '<kind>' needs a kind of its own
@@ -4442,7 +4377,6 @@ components:
       - 400 tenant '<t>' is invalid; burst cannot be negative
       - 400 tenant '<t>' is invalid; burst needs a rate
       - 400 tenants is invalid; '<t>' is listed twice
-      - 400 tenants with the same hash cannot have separate rules; a node of the cluster is too old
       - $ref: '#/components/x-messages/queueOptions'
       - 400 reference field is invalid; cannot be greater than '2000' characters
       - 400 reference is invalid; cannot contain a NUL character
@@ -4453,8 +4387,6 @@ components:
       - 400 lease timeout is invalid; cannot be empty
       - 400 expire timeout is invalid; cannot be empty
       - 400 lease timeout is too long; <l> cannot be greater than the expire timeout <e>
-      - 400 queue settings are invalid; a node of the cluster is too old
-      - 400 flow is invalid; a node of the cluster is too old
       - 400 invalid queue; namespace '<n>' has too many queues
       - 400 invalid queue; there are too many queues
       - 400 partitions is invalid; there are too many partitions

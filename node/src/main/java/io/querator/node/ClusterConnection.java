@@ -11,7 +11,6 @@ import io.querator.api.Forwarded;
 import io.querator.api.ReplyException;
 import io.querator.api.quota.Quotas;
 import io.querator.api.route.Forwarding;
-import io.querator.api.wiring.FeatureGate;
 import io.querator.client.Outcome;
 import io.querator.client.RefusalCode;
 import io.querator.client.ReplyCode;
@@ -380,7 +379,7 @@ final class ClusterConnection implements AutoCloseable {
     server.serve(
         new Api(
             handlers,
-            FeatureGate.of(opened),
+            opened::allNodesAreNew,
             new Api.Policy(
                 servingCheck::check,
                 settings.http().callsMax(),

@@ -9,7 +9,6 @@ import io.querator.api.outbox.OutboxCalls;
 import io.querator.api.push.PushTask;
 import io.querator.api.push.PushWatch;
 import io.querator.api.quota.Quotas;
-import io.querator.api.wiring.FeatureGate;
 import io.querator.api.wiring.Wiring;
 import io.querator.client.Permission;
 import io.querator.client.TlsFiles;
@@ -321,7 +320,7 @@ public final class Node implements AutoCloseable {
     Api.Policy policy =
         new Api.Policy(
             servingCheck::check, settings.http().callsMax(), metrics.calls()::answered, audit);
-    Api calls = new Api(handlers, FeatureGate.of(opened), policy);
+    Api calls = new Api(handlers, opened::allNodesAreNew, policy);
     api = calls;
     core.server().serve(calls);
     return calls;

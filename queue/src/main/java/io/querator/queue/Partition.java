@@ -231,16 +231,6 @@ public final class Partition {
     return loop.usesJobFormat();
   }
 
-  /// Whether the partition has stored something that 0.4.0 cannot read.
-  public boolean usesLoopAndHandlerFormat() {
-    return loop.usesLoopAndHandlerFormat();
-  }
-
-  /// Whether the partition has had `strict_order`, so that 0.7.0 cannot open it.
-  public boolean usesStrictOrderFormat() {
-    return loop.usesStrictOrderFormat();
-  }
-
   /// Whether the partition has had kept items, follow-ups or parts.
   public boolean usesChains() {
     return loop.usesChains();

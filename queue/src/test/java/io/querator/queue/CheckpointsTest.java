@@ -7,6 +7,7 @@ import io.querator.queue.checkpoint.CheckpointRequest;
 import io.querator.queue.checkpoint.WriteResult;
 import io.querator.storage.PartitionStore;
 import io.querator.storage.catalog.KeepRule;
+import io.querator.storage.state.JobFormatMark;
 import io.querator.storage.state.StateKind;
 import io.querator.storage.state.checkpoint.CheckpointIndex;
 import io.querator.storage.state.checkpoint.CheckpointRecord;
@@ -266,12 +267,15 @@ final class CheckpointsTest {
 
   @ParameterizedTest
   @CsvSource({"65536,0,false", "65537,0,true", "1,1,true"})
-  void onlyLoopsAndLargeValuesLockThePreviousVersionOut(int bytes, int round, boolean locks) {
+  void onlyLoopsAndLargeValuesMarkTheLoopFormat(int bytes, int round, boolean marks) {
     result(write(leased(1).getFirst(), "a", "x".repeat(bytes), new Round("", round, false)));
 
     harness.restart();
 
-    assertThat(harness.loop.usesLoopAndHandlerFormat()).isEqualTo(locks);
+    assertThat(
+            harness.storedState(StateKind.JOB_FORMAT).stream()
+                .anyMatch(mark -> mark.key().equals(JobFormatMark.LOOPS.key())))
+        .isEqualTo(marks);
   }
 
   @Test

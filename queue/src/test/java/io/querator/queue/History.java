@@ -842,7 +842,7 @@ final class History {
   /// Delivers within the same thread: the dead queue's loop is stepped until it answers.
   private final class Targets implements TransferTargets, LegacyTransfers {
     @Override
-    public boolean supportsBatches() {
+    public boolean startsBatches() {
       return payloads >= upgradeAfter;
     }
 

@@ -101,7 +101,7 @@ public final class LoopHarness {
       _ -> LegacyTransfers.Delivery.TAKEN;
 
   /// False: the cluster has an older node, so the partition uses the protocol of 0.2.0.
-  public boolean supportsBatches = true;
+  public boolean startsBatches = true;
 
   /// Executes what the partition sends, in the place of the scripted targets above.
   public @Nullable Function<Command<?>, Outcome<?>> recipient;

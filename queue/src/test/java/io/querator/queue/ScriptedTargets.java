@@ -30,13 +30,8 @@ final class ScriptedTargets implements TransferTargets, LegacyTransfers {
   }
 
   @Override
-  public boolean supportsBatches() {
-    return harness.supportsBatches;
-  }
-
-  @Override
-  public boolean supportsJobFormat() {
-    return harness.supportsBatches;
+  public boolean startsBatches() {
+    return harness.startsBatches;
   }
 
   @Override

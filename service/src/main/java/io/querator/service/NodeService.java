@@ -1,6 +1,5 @@
 package io.querator.service;
 
-import io.querator.cluster.Member;
 import io.querator.cluster.NodeId;
 import io.querator.cluster.NodeLoad;
 import io.querator.cluster.Ownership;
@@ -43,7 +42,6 @@ import io.querator.service.ownership.DatabaseFailovers;
 import io.querator.service.ownership.DividedLimits;
 import io.querator.service.ownership.HistoryLosses;
 import io.querator.service.ownership.Membership;
-import io.querator.service.ownership.OlderNodes;
 import io.querator.service.ownership.OwnerTask;
 import io.querator.service.ownership.OwnerTasks;
 import io.querator.service.ownership.PartitionOpener;
@@ -67,7 +65,6 @@ import io.querator.service.stats.SeedStatus;
 import io.querator.service.stats.SlowStorages;
 import io.querator.service.stats.StorageHeartbeats;
 import io.querator.service.stats.StorageTrouble;
-import io.querator.service.transfer.BatchSupport;
 import io.querator.service.transfer.DroppedItems;
 import io.querator.service.transfer.QueueRuns;
 import io.querator.service.transfer.TransferCalls;
@@ -203,21 +200,12 @@ public final class NodeService implements AutoCloseable {
     jobs = new JobLocator(peers, pools.deliveries(), clock);
 
     droppedItems = new DroppedItems(queues, clock);
-    BatchSupport batches = new BatchSupport(this::featureLevels, clock);
     missingDefinitions = new MissingDefinitions(storages, queues, clock);
     queues.beforeRemoval(missingDefinitions::removing);
     findings.add(missingDefinitions::findings);
     TransferDirectory directory =
         new TransferDirectory(queues, this::catchUp, missingDefinitions::mayReturn);
-    transfers =
-        new TransferCalls(
-            directory,
-            admission,
-            router,
-            clock,
-            droppedItems,
-            batches::check,
-            () -> clusterSupports(Release.V0_4));
+    transfers = new TransferCalls(directory, admission, router, clock, droppedItems);
     runs = new QueueRuns(queues, admission);
     context = createContext(setup, databaseClocks);
     int loadsMax = setup.settings().loadsMax();
@@ -246,7 +234,6 @@ public final class NodeService implements AutoCloseable {
 
     opener.connect(assignment, seals::found);
     member = setup.membership().join().apply(assignment);
-    member.onChange(_ -> batches.check());
     assignment.join(member);
   }
 
@@ -322,10 +309,6 @@ public final class NodeService implements AutoCloseable {
         random);
   }
 
-  private List<Integer> featureLevels() {
-    return member.view().members().stream().map(Member::featureLevel).toList();
-  }
-
   /// Reads the catalogue, opens this node's partitions and starts the background tasks. If a
   /// storage is unavailable, the node keeps retrying, and rejects the affected calls with status
   /// 454 in the meantime.
@@ -337,7 +320,6 @@ public final class NodeService implements AutoCloseable {
     loaded.thenRun(() -> orphanCleaner.begin(thread));
     schedule(new PartitionDrains(definitions, follower, seals, transfers, clock));
     schedule(new DividedLimits(peers, clock));
-    new OlderNodes(thread, queues, member).begin();
     thread.run(() -> droppedItems.begin(thread));
     schedule(relocations);
     schedule(redrives);
@@ -566,6 +548,12 @@ public final class NodeService implements AutoCloseable {
   /// Whether every node of the cluster has the features of a release.
   public boolean clusterSupports(Release release) {
     return release.isSupportedByAll(member.view());
+  }
+
+  /// Whether every node of the cluster runs this release. A stored form or a behaviour that the
+  /// previous release would misread must wait for that.
+  public boolean allNodesAreNew() {
+    return clusterSupports(Release.CURRENT);
   }
 
   public AdmissionRules admission() {

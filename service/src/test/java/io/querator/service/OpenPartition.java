@@ -58,9 +58,7 @@ public final class OpenPartition {
             new AdmissionRules(_ -> null),
             new PartitionRouter(new NoPeers(), clock),
             clock,
-            new DroppedItems(none, clock),
-            () -> true,
-            () -> true),
+            new DroppedItems(none, clock)),
         TurnObserver.NONE,
         new SplittableRandom(1));
   }

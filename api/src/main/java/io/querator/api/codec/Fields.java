@@ -1,14 +1,12 @@
 package io.querator.api.codec;
 
-import io.querator.client.release.AddedFields;
-
 /// Which fields a JSON response contains. Some clients reject a field that they do not know, so a
 /// released call returns newer fields only on request.
 public enum Fields {
   /// The fields that each message had when it was first released.
   ORIGINAL(100),
   /// All fields of version 0.3.0.
-  OF_VERSION_0_3(AddedFields.V0_4.firstNumber()),
+  OF_VERSION_0_3(300),
   ALL(Integer.MAX_VALUE);
 
   private final int firstOmitted;

@@ -36,15 +36,7 @@ record DeadLetterIds(NodeService service, ServedQueue deadQueue, RequestContext 
       return new Resolved(request, List.of());
     }
     List<ItemId> ids = request.getIdsList().stream().map(ItemSearches::id).distinct().toList();
-    if (!new JobRoutes(service).isSupported()) {
-      // An older node cannot look up origins, so only the dead-letter queue's own ids can match.
-      return new Resolved(
-          request,
-          ids.stream()
-              .filter(id -> deadQueue.partition(id.partition()) == null)
-              .map(ItemId::toString)
-              .toList());
-    }
+
     Placed<Map<ItemId, Job>> lookup = locate(deadQueue, ids, TIMEOUT);
     if (!(lookup.outcome() instanceof Outcome.Done<?>) && ids.equals(issuedBy(deadQueue, ids))) {
       // Current ids need no lookup, and the redrive waits for a partition that is unavailable.

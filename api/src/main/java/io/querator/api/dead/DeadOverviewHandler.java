@@ -15,7 +15,6 @@ import io.querator.client.message.DeadOverviewRequest;
 import io.querator.client.message.DeadOverviewResponse;
 import io.querator.client.message.DeadQueue;
 import io.querator.client.message.RedrivesListRequest;
-import io.querator.cluster.Release;
 import io.querator.service.NodeService;
 import io.querator.service.ServedQueue;
 import io.querator.service.browse.ItemReader;
@@ -84,7 +83,7 @@ final class DeadOverviewHandler implements CallHandler<DeadOverviewRequest, Dead
     List<Dead> dead =
         fullest(name.isEmpty() ? deadAmong(shown) : List.of(queues.find(name, context.access())));
     DeadGroups groups = new DeadGroups(request.getByCause());
-    if (request.getGrouped() && service.clusterSupports(Release.V0_2)) {
+    if (request.getGrouped()) {
       dead.stream()
           .limit(GROUPED_MAX)
           .flatMap(one -> groups(one, request.getByCause(), context).stream())

@@ -53,7 +53,7 @@ public final class DiagnoseCalls {
             new ShownSchedules(schedules),
             item,
             new FindItemHandler(queues, deadlines, routes),
-            new PartReasons(service, new PartsHandler(queues, deadlines, routes)),
+            new PartReasons(new PartsHandler(queues, deadlines, routes)),
             summaries,
             outboxes,
             pushes,

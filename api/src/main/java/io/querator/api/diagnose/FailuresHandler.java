@@ -15,7 +15,6 @@ import io.querator.client.Limits;
 import io.querator.client.message.FoundItem;
 import io.querator.client.message.QueueFailures;
 import io.querator.client.message.QueueFailuresRequest;
-import io.querator.cluster.Release;
 import io.querator.queue.ItemId;
 import io.querator.queue.budget.Reservation;
 import io.querator.service.NodeService;
@@ -106,13 +105,10 @@ final class FailuresHandler implements CallHandler<QueueFailuresRequest, QueueFa
                 Comparator.comparingLong((PartitionReport one) -> one.retrying().total())
                     .reversed())
             .toList();
-    // An older owner does not have this call, and its refusal would be retried like a move.
-    boolean askOthers = service.clusterSupports(Release.V0_3);
     List<PartitionSlot> asked =
         candidates.stream()
             .filter(one -> !one.stalled())
             .flatMap(one -> Stream.ofNullable(queue.partition(one.index())))
-            .filter(slot -> askOthers || service.router().ownersOf(List.of(slot)).isEmpty())
             .limit(PARTITIONS_MAX)
             .toList();
     QueueFailuresRequest part =

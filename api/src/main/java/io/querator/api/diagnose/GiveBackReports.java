@@ -33,7 +33,7 @@ import java.util.stream.Stream;
 
 /// Gets the [RecentGiveBacks] of queues from the owners of their partitions. Thread-safe.
 final class GiveBackReports {
-  /// Asks another node for [#summariesHere]. The answer of an older node adds nothing to a summary.
+  /// Asks another node for [#summariesHere].
   static final QueuesOverviewRequest REQUEST =
       QueuesOverviewRequest.newBuilder().setFilter("~" + Notice.UNREADABLE.text()).build();
 

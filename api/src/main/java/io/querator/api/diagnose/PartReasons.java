@@ -10,22 +10,20 @@ import io.querator.client.message.QueuePartsRequest;
 import io.querator.client.message.QueuePartsResponse;
 import io.querator.client.message.QueueReason;
 import io.querator.client.message.StorageItem;
-import io.querator.cluster.Release;
-import io.querator.service.NodeService;
 import io.querator.service.join.Obstacle;
 import io.querator.service.join.PartState;
 import io.querator.storage.StorageException;
 import java.util.Comparator;
 
 /// Adds the parts of an item's last split to its explanation.
-record PartReasons(NodeService service, CallHandler<QueuePartsRequest, QueuePartsResponse> parts) {
+record PartReasons(CallHandler<QueuePartsRequest, QueuePartsResponse> parts) {
   private static final int PARTS_MAX = 100;
   private static final int LINES_MAX = 10;
 
   /// Must be called after the item has been written. Adds nothing if the parts cannot be read now.
   void write(QueueExplainResponse.Builder answer, RequestContext context) {
     StorageItem item = answer.getItem().getItem();
-    if (item.getParts().getTotal() == 0 || !service.clusterSupports(Release.V0_4)) {
+    if (item.getParts().getTotal() == 0) {
       return;
     }
     QueuePartsRequest request =

@@ -17,9 +17,8 @@ record ScheduleReasons(ShownSchedules schedules) {
   /// Returns the reasons, or an empty list if the schedules cannot be read at the moment.
   List<QueueReason> of(String queue, QueueCondition condition, RequestContext context) {
     List<QueueReason> reasons = new ArrayList<>();
-    schedules.read(request(queue).setMissing(true).build(), condition, context).stream()
-        // An owner of an older version ignores `missing`, and lists all schedules.
-        .filter(Schedule::hasMissedAt)
+    schedules
+        .read(request(queue).setMissing(true).build(), condition, context)
         .forEach(schedule -> reasons.add(missed(schedule)));
     // Only an item that is still in the queue can make the next run skip.
     if (condition.stats().waiting() + condition.stats().leased() > 0) {

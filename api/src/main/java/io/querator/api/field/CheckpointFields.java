@@ -43,7 +43,7 @@ public final class CheckpointFields {
     }
   }
 
-  public static boolean usesLoop(QueueCheckpointRequest request) {
+  private static boolean usesLoop(QueueCheckpointRequest request) {
     return request.getRound() != 0 || !request.getLoop().isEmpty() || request.getFinished();
   }
 

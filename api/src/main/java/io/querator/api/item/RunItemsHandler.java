@@ -54,7 +54,7 @@ final class RunItemsHandler
   @Override
   public StorageItemsRunResponse handle(StorageItemsRunRequest request, RequestContext context) {
     ServedQueue queue = queues.find(request.getQueueName(), context.access());
-    PartitionSlot named = QueueLookup.partition(queue, request.getPartition());
+    var _ = QueueLookup.partition(queue, request.getPartition()); // Rejects an invalid number.
     List<ItemId> ids = ids(request, context);
     var _ = time(request); // Rejects an invalid time even if no item is found.
     Set<String> joins = ConcurrentHashMap.newKeySet(); // The partitions are asked in parallel.
@@ -69,13 +69,7 @@ final class RunItemsHandler
           joins.addAll(part.getWaitingForPartsList());
           return part.getSkippedList();
         };
-    StorageItemsRunResponse.Builder answer = StorageItemsRunResponse.newBuilder();
-    if (!jobs.isSupported()) {
-      return answer
-          .addAllSkipped(
-              IdsByPartition.without(ids, IdsByPartition.of(queue, ids, named).change(run)))
-          .build();
-    }
+
     Map<ItemId, Job> found = jobs.locate(queue, ids, context, ItemSearches.TIMEOUT);
     Map<ItemId, Job> latest = new HashMap<>(found);
     Set<ItemId> moved =
@@ -88,7 +82,7 @@ final class RunItemsHandler
             },
             run);
     latest.values().removeIf(job -> !joins.contains(job.id().toString()));
-    return answer
+    return StorageItemsRunResponse.newBuilder()
         .addAllSkipped(IdsByPartition.without(ids, moved))
         .addAllNotFound(IdsByPartition.without(ids, found.keySet()))
         .addAllWaitingForParts(texts(ids.stream().distinct().filter(latest::containsKey).toList()))

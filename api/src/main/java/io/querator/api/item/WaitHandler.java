@@ -197,7 +197,7 @@ final class WaitHandler implements CallHandler<QueueWaitRequest, QueueItem> {
         byId ? queue.partition(ItemSearches.id(request.getId()).partition()) : null;
     QueueItem item =
         slot == null ? gone(0, request.getId()) : waitOn(queue, slot, request, timeout, context);
-    boolean mayBeElsewhere = slot == null ? jobs.isSupported() : jobs.needsLookup(queue);
+    boolean mayBeElsewhere = slot == null || jobs.needsLookup(queue);
     if (!mayBeElsewhere || !(isGone(item) || item.getState().equals("dead"))) {
       return item;
     }

@@ -4,7 +4,6 @@ import io.querator.api.Refusals;
 import io.querator.api.RequestContext;
 import io.querator.api.field.AliasFields;
 import io.querator.api.field.Deadlines;
-import io.querator.cluster.Release;
 import io.querator.queue.ItemId;
 import io.querator.queue.Outcome;
 import io.querator.service.NodeService;
@@ -26,11 +25,6 @@ public record JobRoutes(NodeService service) {
   private static final String USE_FIND = "ask storage/items.find for its present id";
 
   private static final Duration CATALOGUE_TIMEOUT = Duration.ofSeconds(2);
-
-  /// Whether all nodes can answer the `locate` methods. The other methods always work.
-  public boolean isSupported() {
-    return service.clusterSupports(Release.V0_4);
-  }
 
   /// Returns the jobs that exist, by the given origins or current ids.
   public Map<ItemId, Job> locate(
@@ -95,12 +89,12 @@ public record JobRoutes(NodeService service) {
     }
     List<PartitionSlot> slots = queue.partitions();
     return Optional.ofNullable(
-        slots.size() == 1 && isSupported() ? slots.getFirst() : queue.partition(id.partition()));
+        slots.size() == 1 ? slots.getFirst() : queue.partition(id.partition()));
   }
 
   /// Whether a call should locate its jobs before it turns to their partitions.
   public boolean needsLookup(ServedQueue queue) {
-    return queue.partitions().size() > 1 && isSupported();
+    return queue.partitions().size() > 1;
   }
 
   /// Returns the result of a lookup in one partition.

@@ -7,10 +7,8 @@ import io.querator.api.queue.QueueChecks;
 import io.querator.api.quota.Quotas;
 import io.querator.api.work.ItemHeaders;
 import io.querator.api.work.ProduceHandler;
-import io.querator.client.RefusalCode;
 import io.querator.client.message.QueueProduceItem;
 import io.querator.cluster.Member;
-import io.querator.cluster.Release;
 import io.querator.queue.AddCommand;
 import io.querator.queue.Outcome;
 import io.querator.queue.TransferCommand;
@@ -61,11 +59,6 @@ public final class OutboxCalls implements OutboxTargets {
     return (able.isEmpty() ? live : able).stream().map(one -> one.id().value()).toList();
   }
 
-  /// Whether every node of the cluster can accept the batches of an outbox.
-  public boolean isSupported() {
-    return service.clusterSupports(Release.V0_3);
-  }
-
   /// Keeps a draining partition until the last batch that it accepted from each outbox is closed.
   /// It must be called before the service starts.
   ///
@@ -102,25 +95,11 @@ public final class OutboxCalls implements OutboxTargets {
     Instant now = service.calendar().instant();
     InstantSource insertedAt = InstantSource.fixed(createdAt.isAfter(now) ? now : createdAt);
     AddCommand.NewItem checked = ProduceHandler.newItem(item, HEADERS, insertedAt);
-    if (!item.getAlias().isEmpty()) {
-      checkAliased(checked);
-    }
-    if (item.getProtectStarted() && !service.clusterSupports(Release.V0_5)) {
-      throw Refusals.invalid(
-          RefusalCode.TOO_OLD, "protect_started cannot be used; a node of the cluster is too old");
-    }
-    return new CheckedItem(checked);
-  }
-
-  private void checkAliased(AddCommand.NewItem item) {
-    if (item.unique() != null) {
+    if (!item.getAlias().isEmpty() && checked.unique() != null) {
       // The row's writer would not learn that it was a duplicate, and would wait for it in vain.
       throw Refusals.invalid("alias is invalid; an outbox row cannot also be unique");
     }
-    if (!service.clusterSupports(Release.V0_4)) {
-      throw Refusals.invalid(
-          RefusalCode.TOO_OLD, "alias cannot be used; a node of the cluster is too old");
-    }
+    return new CheckedItem(checked);
   }
 
   @Override

@@ -5,7 +5,6 @@ import static java.util.Objects.requireNonNull;
 import com.google.protobuf.Message;
 import io.querator.api.CallAccess;
 import io.querator.api.CallHandler;
-import io.querator.api.FeatureCheck;
 import io.querator.api.QueueLookup;
 import io.querator.api.Refusals;
 import io.querator.api.ReplyException;
@@ -43,7 +42,6 @@ public final class PlanHandler implements CallHandler<QueuesPlanRequest, QueuesP
 
   private final NodeService service;
   private final Quotas quotas;
-  private final FeatureCheck features;
   private final List<Kind<?>> kinds;
 
   private record Kind<Q extends Message>(
@@ -64,17 +62,15 @@ public final class PlanHandler implements CallHandler<QueuesPlanRequest, QueuesP
       return this;
     }
 
-    public PlanHandler build(NodeService service, Quotas quotas, FeatureCheck features) {
-      return new PlanHandler(service, quotas, features, kinds);
+    public PlanHandler build(NodeService service, Quotas quotas) {
+      return new PlanHandler(service, quotas, kinds);
     }
   }
 
-  private PlanHandler(
-      NodeService service, Quotas quotas, FeatureCheck features, List<Kind<?>> kinds) {
+  private PlanHandler(NodeService service, Quotas quotas, List<Kind<?>> kinds) {
     this.service = service;
     this.quotas = quotas;
     this.kinds = List.copyOf(kinds);
-    this.features = features;
   }
 
   @Override
@@ -122,7 +118,6 @@ public final class PlanHandler implements CallHandler<QueuesPlanRequest, QueuesP
             if (request.getSerializedSize() > call.bodyLimit().bytes()) {
               throw Refusals.invalid("request body exceeds " + call.bodyLimit().text() + " limit");
             }
-            features.check(call, request);
             return planner.plan(request, draft, CallAccess.of(context.caller(), call));
           });
     }

@@ -5,8 +5,6 @@ import io.querator.api.Caller;
 import io.querator.api.QueueLookup;
 import io.querator.api.Refusals;
 import io.querator.client.Permission;
-import io.querator.client.RefusalCode;
-import io.querator.cluster.Release;
 import io.querator.queue.ItemId;
 import io.querator.queue.Outcome.Reason;
 import io.querator.service.NodeService;
@@ -43,14 +41,6 @@ public final class QueueDirectory {
   public QueueDirectory(NodeService service) {
     this.service = service;
     queues = new QueueLookup(service);
-  }
-
-  /// @throws ReplyException if a node of the cluster is older than version 0.3.0
-  public void checkSupported() {
-    if (!service.clusterSupports(Release.V0_3)) {
-      throw Refusals.invalid(
-          RefusalCode.TOO_OLD, "this protocol cannot be used; a node of the cluster is too old");
-    }
   }
 
   /// Returns a queue for which the caller has the permission of `access`.

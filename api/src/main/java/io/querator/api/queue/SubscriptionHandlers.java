@@ -23,7 +23,6 @@ import io.querator.client.message.Reply;
 import io.querator.client.message.SubscriptionsDeleteRequest;
 import io.querator.client.message.SubscriptionsListRequest;
 import io.querator.client.message.SubscriptionsListResponse;
-import io.querator.cluster.Release;
 import io.querator.queue.ControlCommand;
 import io.querator.queue.PartitionStats;
 import io.querator.queue.TransferCommand;
@@ -49,9 +48,6 @@ import org.jspecify.annotations.Nullable;
 
 final class SubscriptionHandlers {
   private static final Duration CATALOGUE_TIMEOUT = Duration.ofSeconds(10);
-
-  /// A subscription that ends within this time may end before its partitions learn of a change.
-  private static final Duration END_MARGIN = Duration.ofMinutes(1);
 
   private final NodeService service;
   private final QueueLookup queues;
@@ -157,8 +153,8 @@ final class SubscriptionHandlers {
             SubscriptionFields.sum(queue, changed, List.of()));
   }
 
-  /// Makes every partition apply a subscription's `until` before it is changed. A cursor that ended
-  /// before version 0.5.0 needs that time to find the place at which it must continue.
+  /// Makes every partition apply a subscription's `until` before it is changed. A cursor that was
+  /// stored without its `until` needs that time to find the place at which it must continue.
   private void recordOldEnd(
       ServedQueue queue,
       Subscription wanted,
@@ -226,7 +222,7 @@ final class SubscriptionHandlers {
   private void put(
       Subscription wanted, Map<String, Subscription> all, QueueRecord queue, CallAccess access) {
     Subscription old = all.get(wanted.name());
-    if (old != null && canContinue(old, wanted)) {
+    if (old != null && old.hasSameStart(wanted)) {
       all.put(old.name(), old.continuedAs(wanted));
       return;
     }
@@ -236,15 +232,6 @@ final class SubscriptionHandlers {
       throw Refusals.invalid("subscription is invalid; a queue can have at most 100");
     }
     all.put(wanted.name(), wanted);
-  }
-
-  /// Nodes before version 0.5.0 cannot resume a cursor that has ended. While one of them runs, a
-  /// new `until` therefore replaces a subscription that may have ended, as it does on those nodes.
-  private boolean canContinue(Subscription old, Subscription wanted) {
-    if (old.isEndChangedBy(wanted) && !service.clusterSupports(Release.V0_5)) {
-      return !old.isOver(service.calendar().instant().plus(END_MARGIN));
-    }
-    return old.hasSameStart(wanted);
   }
 
   private Reply delete(SubscriptionsDeleteRequest request, RequestContext context) {

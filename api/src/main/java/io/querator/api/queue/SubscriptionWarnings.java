@@ -55,11 +55,7 @@ public record SubscriptionWarnings(
         warnings.add(
             about(
                 wanted,
-                "has replaced one with the same name but another "
-                    + (old.hasSameStart(wanted)
-                        ? "until, because a node is older than version 0.5.0"
-                        : "to or since")
-                    + ". The old subscription"
+                "has replaced one with the same name but another to or since. The old subscription"
                     + " copies nothing more, not even the items that it was behind with. To have both, give them different names."));
       }
       period(wanted).ifPresent(warnings::add);

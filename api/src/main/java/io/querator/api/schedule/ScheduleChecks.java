@@ -36,13 +36,6 @@ public final class ScheduleChecks {
 
   private ScheduleChecks() {}
 
-  /// Whether the cron expression has `L` or `?`, which version 0.2.0 cannot parse.
-  ///
-  /// @throws io.querator.api.ReplyException if the schedule is invalid
-  public static boolean usesExtendedCron(Schedule schedule) {
-    return definition(schedule, Instant.now()).timing().isExtended();
-  }
-
   static String name(String name) {
     if (Text.isBlank(name)) {
       throw Refusals.invalid("name is invalid; a schedule needs one, such as 'nightly'");

@@ -23,7 +23,6 @@ import io.querator.client.message.ScheduleRequest;
 import io.querator.client.message.SchedulesListRequest;
 import io.querator.client.message.SchedulesListResponse;
 import io.querator.client.message.SchedulesRunResponse;
-import io.querator.cluster.Release;
 import io.querator.queue.ControlCommand;
 import io.querator.queue.cron.CronRequest;
 import io.querator.queue.cron.CronRun;
@@ -68,10 +67,7 @@ public record ScheduleHandlers(
     }
     ScheduleDefinition definition = checked(request, queue.record(), context.access());
     boolean keepPaused = request.getKeepPaused() && !request.hasPaused();
-    if (keepPaused && !queues.service().clusterSupports(Release.V0_3)) {
-      Schedule explicit = withStoredPause(request, context);
-      return put(explicit, context);
-    }
+
     OwnerCall owner = new OwnerCall(queue, context, TIMEOUT);
     return owner.route(
         Call.SCHEDULES_PUT,
@@ -111,20 +107,6 @@ public record ScheduleHandlers(
     PushRoutes.check(queue.definition(), List.of(request.getItem()));
     AliasFields.check(request.getItem().getAlias(), queue);
     return definition;
-  }
-
-  /// Replaces `keep_paused`, which an older owner would ignore, by the schedule's current state.
-  private Schedule withStoredPause(Schedule request, RequestContext context) {
-    SchedulesListRequest named =
-        SchedulesListRequest.newBuilder()
-            .setQueueName(request.getQueueName())
-            .setPivot(request.getName())
-            .setLimit(1)
-            .build();
-    boolean paused =
-        list(named, context, TIMEOUT).getItemsList().stream()
-            .anyMatch(stored -> stored.getName().equals(request.getName()) && stored.getPaused());
-    return request.toBuilder().clearKeepPaused().setPaused(paused).build();
   }
 
   static ReplyException noRoom() {

@@ -68,7 +68,7 @@ public final class Wiring {
     reports.register(calls);
     new PushHandlers(service.definitions(), queues, deadlines, push.allowed())
         .register(calls, plans);
-    calls.on(Call.QUEUES_PLAN, plans.build(service, quotas, FeatureGate.of(service)));
+    calls.on(Call.QUEUES_PLAN, plans.build(service, quotas));
     return calls.build();
   }
 }

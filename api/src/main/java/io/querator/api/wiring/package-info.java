@@ -1,5 +1,5 @@
-/// What has to know all groups of calls: [Wiring] creates their handlers, and [FeatureGate] lists
-/// the release that each needs. No other package of this module may use this one.
+/// [Wiring] creates the handlers of all groups of calls. No other package of this module may use
+/// this one.
 @NullMarked
 package io.querator.api.wiring;
 

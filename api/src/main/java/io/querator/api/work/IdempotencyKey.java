@@ -4,7 +4,6 @@ import io.querator.api.Refusals;
 import io.querator.api.ReplyException;
 import io.querator.api.field.ItemFlows;
 import io.querator.client.Limits;
-import io.querator.client.SqsFields;
 import io.querator.client.Text;
 import io.querator.client.message.ItemAttribute;
 import io.querator.client.message.QueueProduceItem;
@@ -72,15 +71,14 @@ public final class IdempotencyKey {
       time.putInt(item.getEnqueueAt().getNanos());
       digest.update(time.array());
       add(digest, ProduceHandler.payload(item));
-      addLater(digest, item);
+      addOptional(digest, item);
     }
     return KeyHash.of(digest.digest());
   }
 
-  /// Adds the fields that later versions have introduced. They only count if they are set, so that
-  /// the hash of a request without them does not change. `protect_started` never counts, because
-  /// the SDKs send the same request without it if a node is too old.
-  private static void addLater(MessageDigest digest, QueueProduceItem item) {
+  /// Adds the optional fields. They only count if they are set, so that a new field changes no
+  /// stored hash. `protect_started` is not part of the stored hashes.
+  private static void addOptional(MessageDigest digest, QueueProduceItem item) {
     if (!item.getDelay().isEmpty()) {
       add(digest, item.getDelay().getBytes(StandardCharsets.UTF_8));
     }
@@ -114,7 +112,10 @@ public final class IdempotencyKey {
   }
 
   private static void addAttributes(MessageDigest digest, QueueProduceItem item) {
-    if (SqsFields.usedByItem(item).isEmpty()) {
+    if (item.getAttributesCount() == 0
+        && item.getTraceHeader().isEmpty()
+        && item.getDeduplicationId().isEmpty()
+        && item.getUniqueScope().isEmpty()) {
       return;
     }
     String texts =

@@ -8,7 +8,6 @@ import io.querator.client.GoDuration;
 import io.querator.client.MessageId;
 import io.querator.client.message.QueueLeaseItem;
 import io.querator.client.message.QueueLeaseResponse;
-import io.querator.cluster.Release;
 import io.querator.queue.IdTexts;
 import io.querator.queue.LeaseCommand.GiveBack;
 import io.querator.queue.LeasedItem;
@@ -19,12 +18,9 @@ import io.querator.service.ServedQueue;
 import io.querator.storage.Micros;
 import io.querator.storage.item.ItemExtra;
 import java.util.Optional;
-import java.util.function.Predicate;
 
 /// Converts leases to API messages.
-///
-/// @param clusterSupports whether all nodes of the cluster have the features of a release
-public record LeaseMessages(NodeClock clock, Predicate<Release> clusterSupports) {
+public record LeaseMessages(NodeClock clock) {
   /// Returns the response for a lease. If the lease has run out, gives it back and returns empty.
   Optional<QueueLeaseResponse> unlessRunOut(
       ServedQueue queue, Waiter request, LeaseAnswer.Leased leased, RequestContext context) {
@@ -37,10 +33,8 @@ public record LeaseMessages(NodeClock clock, Predicate<Release> clusterSupports)
     boolean usesSqs = !queue.record().definition().options().sqs().isEmpty();
     QueueLeaseResponse.Builder answer =
         QueueLeaseResponse.newBuilder().setQueueName(queue.name()).setPartition(leased.partition());
-    boolean supported = context.optionalFields() && clusterSupports.test(Release.V0_4);
-    answer.setCancellable(supported);
+    answer.setCancellable(context.optionalFields());
     boolean keeps = queue.settings().keeping().keeps();
-    boolean canLoop = supported && clusterSupports.test(Release.V0_5);
     IdTexts ids = new IdTexts();
     String left = context.optionalFields() ? duration(leased.endsAt() - now) : "";
     Times times = null;
@@ -58,8 +52,8 @@ public record LeaseMessages(NodeClock clock, Predicate<Release> clusterSupports)
       if (context.optionalFields()) {
         ItemExtra extra = item.extra();
         ItemFields.copy(extra, message);
-        if (supported && (keeps || extra.usesCheckpoints())) {
-          message.setHasCheckpoints(extra.chain().hadCheckpoints()).setCanLoop(canLoop);
+        if (keeps || extra.usesCheckpoints()) {
+          message.setHasCheckpoints(extra.chain().hadCheckpoints()).setCanLoop(true);
           message.setLastAttempt(queue.settings().isLastAttempt(item.attempts()));
         }
         message.setLeaseLeft(left);

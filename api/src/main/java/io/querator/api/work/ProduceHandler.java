@@ -23,7 +23,6 @@ import io.querator.client.Limits;
 import io.querator.client.message.QueueProduceItem;
 import io.querator.client.message.QueueProduceRequest;
 import io.querator.client.message.Reply;
-import io.querator.cluster.Release;
 import io.querator.queue.AddCommand.NewItem;
 import io.querator.queue.AddCommand.Produce;
 import io.querator.queue.AddCommand.RequestKey;
@@ -86,13 +85,7 @@ public final class ProduceHandler implements CallHandler<QueueProduceRequest, Re
       ServedQueue queue, PartitionSlot slot, QueueProduceRequest request, RequestContext context) {
     Duration timeout = timeout(request, context);
     Produce command = command(queue, request, context);
-    // Nodes of version 0.1.0 forward keyed items to any partition, so route those again.
-    return reply(
-        queue,
-        request.getItemsList().stream().anyMatch(ItemFlows::isKeyed)
-            ? produceAnywhere(queue, command, request, context, timeout)
-            : queue.produceIn(slot, command, deadlines.of(context, timeout)),
-        context);
+    return reply(queue, queue.produceIn(slot, command, deadlines.of(context, timeout)), context);
   }
 
   private Placed<Produced> produceAnywhere(
@@ -109,7 +102,8 @@ public final class ProduceHandler implements CallHandler<QueueProduceRequest, Re
               try {
                 return new Outcome.Done<>(
                     ProducedItems.of(
-                        partition.forward(owner, slot, request, context, timeout, trace(context))));
+                        partition.forward(
+                            owner, slot, request, context, timeout, context.itemTrace())));
               } catch (ReplyException e) {
                 Outcome<Produced> outcome = Refusals.outcome(e);
                 if (outcome instanceof Outcome.Refused<Produced>) {
@@ -136,7 +130,7 @@ public final class ProduceHandler implements CallHandler<QueueProduceRequest, Re
       throw Refusals.invalid(
           "items is invalid; max_produce_batch_size is 1000 but received " + count);
     }
-    List<NewItem> items = items(request, new ItemHeaders(trace(context)));
+    List<NewItem> items = items(request, new ItemHeaders(context.itemTrace()));
     request.getItemsList().forEach(item -> AliasFields.check(item.getAlias(), queue));
     PushRoutes.check(queue.record().definition(), request.getItemsList());
     // The owner checks the queue again, but only the receiving node counts the items.
@@ -158,13 +152,6 @@ public final class ProduceHandler implements CallHandler<QueueProduceRequest, Re
     return context.optionalFields()
         ? ProducedItems.message(placed.partition(), produced)
         : Refusals.DONE;
-  }
-
-  /// Returns the trace to store with the items. It is empty unless every node can return it to
-  /// workers.
-  private String trace(RequestContext context) {
-    String trace = context.itemTrace();
-    return trace.isEmpty() || queues.service().clusterSupports(Release.V0_2) ? trace : "";
   }
 
   private static Duration timeout(QueueProduceRequest request, RequestContext context) {

@@ -24,7 +24,7 @@ final class ProducedItems {
     return reply.build();
   }
 
-  /// Reads the response to a forwarded request. An owner of an older version returns no ids.
+  /// Reads the response to a forwarded request.
   static Produced of(Reply reply) {
     return new Produced(
         reply.getRepeated() ? Result.REPEATED : Result.ADDED,

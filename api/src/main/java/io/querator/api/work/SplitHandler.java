@@ -17,7 +17,6 @@ import io.querator.client.Limits;
 import io.querator.client.message.QueueProduceItem;
 import io.querator.client.message.QueueSplitRequest;
 import io.querator.client.message.Reply;
-import io.querator.cluster.Release;
 import io.querator.queue.ItemId;
 import io.querator.queue.LeaseCommand;
 import io.querator.queue.chain.FollowUp;
@@ -114,7 +113,7 @@ record SplitHandler(
     if (groups.contains(order(queue, item.flow()))) {
       throw Refusals.invalid("parts is invalid; a part cannot wait in the group of its own item");
     }
-    if (item.partOf().isEmpty() || !service.clusterSupports(Release.V0_4)) {
+    if (item.partOf().isEmpty()) {
       return;
     }
     long now = Micros.of(deadlines.clock().instant());

@@ -67,7 +67,7 @@ public final class WorkCalls {
     InstantSource calendar = service.calendar();
     RefusedIds refusedIds = new RefusedIds(service.items());
     RetryItems retryItems = new RetryItems(calendar);
-    LeaseMessages messages = new LeaseMessages(service.clock(), service::clusterSupports);
+    LeaseMessages messages = new LeaseMessages(service.clock());
     ProduceHandler produce =
         new ProduceHandler(queues, deadlines, routes, quotas, service.admission());
     LeaseHandler lease =

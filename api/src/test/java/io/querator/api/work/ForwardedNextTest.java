@@ -103,7 +103,7 @@ class ForwardedNextTest {
   /// Leases the item as the owner's handler does.
   private QueueLeaseResponse execute(Forward<?> call) {
     NodeClock own = owner.node.clock();
-    LeaseMessages messages = new LeaseMessages(own, _ -> true);
+    LeaseMessages messages = new LeaseMessages(own);
     RequestContext context =
         RequestContext.of(FROM_SENDER).withIdempotencyKey(call.idempotencyKey());
     ForwardedNext.Received received =
@@ -185,7 +185,7 @@ class ForwardedNextTest {
   @Test
   void givesBackALeaseThatRanOutJustBeforeItsResponseIsBuilt() {
     LeaseAnswer.Leased leased = owner.lease(queue, 1);
-    LeaseMessages messages = new LeaseMessages(clock, _ -> true);
+    LeaseMessages messages = new LeaseMessages(clock);
     RequestContext context = RequestContext.of(FROM_SENDER);
     frozen = Duration.ofMinutes(2);
 

@@ -29,7 +29,6 @@ import java.util.stream.Collectors;
 /// rendezvous score for its name. Two nodes may both believe that they are that node, which is
 /// harmless: the choice only avoids wasted work.
 public final class Outboxes implements LocalOutboxes, AutoCloseable {
-  private static final String TOO_OLD = "outboxes cannot be used; a node of the cluster is too old";
 
   private final OutboxCalls calls;
   private final Map<String, OutboxSource> sources = new TreeMap<>();
@@ -68,9 +67,7 @@ public final class Outboxes implements LocalOutboxes, AutoCloseable {
 
   /// Returns the name of the node that drains an outbox, or an empty string if none does.
   private String drainer(String outbox) {
-    return calls.isSupported()
-        ? calls.nodes().stream().max(Comparator.comparing(node -> score(outbox, node))).orElse("")
-        : "";
+    return calls.nodes().stream().max(Comparator.comparing(node -> score(outbox, node))).orElse("");
   }
 
   private static UUID score(String outbox, String node) {
@@ -113,7 +110,7 @@ public final class Outboxes implements LocalOutboxes, AutoCloseable {
     Outbox.Builder status =
         node.equals(calls.node()) ? thread(source.name()).status() : Outbox.newBuilder();
     if (node.isEmpty()) {
-      status.setError(calls.isSupported() ? "this node has not joined its cluster yet" : TOO_OLD);
+      status.setError("this node has not joined its cluster yet");
     } else if (calls.isOnHold() && node.equals(calls.node())) {
       status.clear().setError(OutboxTable.ON_HOLD);
     }

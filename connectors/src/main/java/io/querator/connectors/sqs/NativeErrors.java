@@ -30,7 +30,7 @@ final class NativeErrors {
     if (is(refusal, RefusalCode.OVERLOADED) || is(refusal, RefusalCode.QUOTA)) {
       return SqsError.REQUEST_THROTTLED;
     }
-    if (is(refusal, RefusalCode.TOO_OLD) || is(refusal, RefusalCode.STOPPING)) {
+    if (is(refusal, RefusalCode.STOPPING)) {
       return SqsError.SERVICE_UNAVAILABLE;
     }
     return switch (refusal.code()) {

@@ -136,7 +136,6 @@ public final class SqsAdapter {
     private SqsResponse execute(Session session, Parameters parameters) {
       try {
         Actions.Handler handler = Actions.named(action);
-        session.queues().checkSupported();
         SqsResponse response = protocol.success(action, handler.handle(session, parameters));
         observer.answered(action, "OK");
         return response;

@@ -3,7 +3,6 @@ package io.querator.node.api;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import io.querator.cluster.Release;
 import java.util.List;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AutoClose;
@@ -94,14 +93,6 @@ class CheckpointBatchTest {
             "queue name is invalid; an entry must name the queue of its batch",
             "invalid storage id; '" + job + "' does not exist");
     assertThat(names(job)).isEmpty();
-  }
-
-  @Test
-  void isRefusedWhileANodeIsOlder() {
-    try (TestNode mixed = new TestNode(Release.V0_5)) {
-      assertThat(mixed.post("/v1/queue.checkpoint.batch", "{}").detail("reason"))
-          .isEqualTo("too-old");
-    }
   }
 
   private String running() {

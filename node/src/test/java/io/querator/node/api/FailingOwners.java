@@ -11,7 +11,6 @@ import io.querator.api.outbox.LocalOutboxes;
 import io.querator.api.push.LocalPush;
 import io.querator.api.quota.Quotas;
 import io.querator.api.route.Forwarding;
-import io.querator.api.wiring.FeatureGate;
 import io.querator.api.wiring.Wiring;
 import io.querator.cluster.NodeId;
 import io.querator.service.NodeService;
@@ -37,7 +36,7 @@ record FailingOwners(Function<NodeId, ReplyException> errors) implements Forward
             LocalPush.OFF,
             List.of(),
             CallFilter.NONE),
-        FeatureGate.OPEN,
+        () -> true,
         new Api.Policy(() -> {}, 1, CallObserver.NONE, AccessObserver.NONE));
   }
 

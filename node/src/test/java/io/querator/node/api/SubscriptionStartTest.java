@@ -3,7 +3,6 @@ package io.querator.node.api;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import io.querator.cluster.Release;
 import io.querator.service.GatedCatalogue;
 import io.querator.service.ServiceSettings;
 import io.querator.service.Storage;
@@ -180,29 +179,5 @@ class SubscriptionStartTest {
     assertThat(put("")).isEqualTo(454);
 
     assertThat(stored()).isEqualTo(subscribed);
-  }
-
-  @Test
-  void replacesOnlyAnEndedSubscriptionWhileAnOlderNodeRuns() {
-    try (TestNode mixed = new TestNode(Release.V0_4)) {
-      mixed.post("/v1/queues.put", "{'queue_name':'events','topic':true}");
-      mixed.post("/v1/queues.put", "{'queue_name':'mail'}");
-      warningsOfPut(mixed, TO_MAIL.formatted(""));
-
-      assertThat(warningsOfPut(mixed, WITH_END)).doesNotContain("has replaced");
-      assertThat(warningsOfPut(mixed, WITH_END.replace("2099", "2020")))
-          .contains("It still copies")
-          .doesNotContain("has replaced");
-      assertThat(warningsOfPut(mixed, WITH_END))
-          .contains("has replaced", "older than version 0.5.0")
-          .doesNotContain("continues");
-    }
-  }
-
-  private static String warningsOfPut(TestNode node, String json) {
-    TestNode.Answer answer =
-        node.postWith("/v1/subscriptions.put", json, "Accept", "application/json;fields=all");
-    assertThat(answer.status()).as("%s", answer.body()).isEqualTo(200);
-    return answer.body().path("warnings").toString();
   }
 }

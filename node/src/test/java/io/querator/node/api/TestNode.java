@@ -13,7 +13,6 @@ import io.querator.api.CallObserver;
 import io.querator.api.outbox.LocalOutboxes;
 import io.querator.api.push.LocalPush;
 import io.querator.api.quota.Quotas;
-import io.querator.api.wiring.FeatureGate;
 import io.querator.api.wiring.Wiring;
 import io.querator.client.Limits;
 import io.querator.client.message.Reply;
@@ -195,7 +194,7 @@ final class TestNode implements AutoCloseable {
     server.serve(
         new Api(
             handlers,
-            FeatureGate.of(service),
+            service::allNodesAreNew,
             new Api.Policy(() -> {}, CALLS_MAX, CallObserver.NONE, AccessObserver.NONE)));
   }
 

@@ -6,7 +6,6 @@ import static org.awaitility.Awaitility.await;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.querator.api.Refusals;
-import io.querator.cluster.Release;
 import io.querator.queue.ItemId;
 import io.querator.queue.Partition;
 import io.querator.queue.budget.Reservation;
@@ -267,15 +266,5 @@ class WorkflowViewTest {
                       .map(path -> all.at(path).asInt()))
               .containsExactly(2, 1, 1);
         });
-  }
-
-  @Test
-  void refusesTheNewSearchStatesWhileANodeIsOlder() {
-    try (TestNode mixed = new TestNode(Release.V0_3)) {
-      String request = "{'queue_name':'" + mixed.queue("") + "','state':'sleeping'}";
-
-      assertThat(mixed.post("/v1/storage/items.search", request).message())
-          .endsWith("a node of the cluster is too old");
-    }
   }
 }

@@ -203,16 +203,6 @@ public final class PartitionLoop {
     return publisher.usesJobFormat();
   }
 
-  /// Whether the partition has stored something that 0.4.0 cannot read. Thread-safe.
-  public boolean usesLoopAndHandlerFormat() {
-    return publisher.usesLoopAndHandlerFormat();
-  }
-
-  /// Whether the partition has had `strict_order`, so that 0.7.0 cannot open it. Thread-safe.
-  public boolean usesStrictOrderFormat() {
-    return publisher.usesStrictOrderFormat();
-  }
-
   /// Whether the partition has had kept items, follow-ups or parts. Thread-safe.
   public boolean usesChains() {
     return publisher.usesChains();

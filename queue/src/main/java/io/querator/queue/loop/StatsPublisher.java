@@ -28,8 +28,6 @@ final class StatsPublisher {
   private volatile boolean usesBatches;
   private volatile boolean usesChains;
   private volatile boolean usesJobFormat;
-  private volatile boolean usesLoopAndHandlerFormat;
-  private volatile boolean usesStrictOrderFormat;
   private volatile boolean sendsDead;
   private volatile PendingWork pending = PendingWork.NONE;
   private volatile long nextReturn = Long.MAX_VALUE;
@@ -68,14 +66,6 @@ final class StatsPublisher {
 
   boolean usesJobFormat() {
     return usesJobFormat;
-  }
-
-  boolean usesLoopAndHandlerFormat() {
-    return usesLoopAndHandlerFormat;
-  }
-
-  boolean usesStrictOrderFormat() {
-    return usesStrictOrderFormat;
   }
 
   boolean usesBatches() {
@@ -117,14 +107,7 @@ final class StatsPublisher {
     if (!usesJobFormat && memory != null && memory.usesJobFormat()) {
       usesJobFormat = true;
     }
-    if (!usesLoopAndHandlerFormat
-        && memory != null
-        && memory.checkpoints.usesLoopAndHandlerFormat()) {
-      usesLoopAndHandlerFormat = true;
-    }
-    if (!usesStrictOrderFormat && memory != null && memory.usesStrictOrderFormat()) {
-      usesStrictOrderFormat = true;
-    }
+
     if (!usesChains && memory != null && memory.chains.isInUse()) {
       usesChains = true;
     }

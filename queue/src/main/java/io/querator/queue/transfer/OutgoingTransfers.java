@@ -61,13 +61,13 @@ public final class OutgoingTransfers {
     refused = new RefusedJobs(turnContext);
   }
 
-  /// Switches the partition to numbered batches, if all nodes know them. The switch is committed
-  /// together with the first row that it applies to, so the older protocol never sees that row.
+  /// Switches the partition to numbered batches. The switch is committed together with the first
+  /// row that it applies to, so the per-item protocol never sees that row.
   ///
   /// @param position of the first row that this turn has queued for a transfer
   public void startBatchesAt(long position) {
-    // The older protocol cannot refuse a job that is to be resumed.
-    if (state.start == null && (memory.usesJobFormat() || context.transfers().supportsBatches())) {
+    // The per-item protocol cannot refuse a job that is to be resumed.
+    if (state.start == null && (memory.usesJobFormat() || context.transfers().startsBatches())) {
       state.start = new TransferStart(position);
       turnContext.changes().putState(state.start.encode());
     }

@@ -16,13 +16,10 @@ import org.jspecify.annotations.Nullable;
 /// How a partition reaches the partitions that it transfers items to, on this node or another.
 /// Implementations are thread-safe.
 public interface TransferTargets extends CancelTargets {
-  /// Whether all nodes of the cluster know numbered batches. Called by the partition loop, so it
-  /// must not block.
-  boolean supportsBatches();
-
-  /// Whether no node of the cluster is older than version 0.4.0. Must not block.
-  default boolean supportsJobFormat() {
-    return false;
+  /// Whether new rows are sent in numbered batches. Only tests return false, to store rows as the
+  /// per-item protocol did.
+  default boolean startsBatches() {
+    return true;
   }
 
   /// Whether the sender's partition still exists, as far as this node knows. Must not block.

@@ -20,7 +20,6 @@ import io.querator.queue.loop.ItemTotals;
 import io.querator.queue.memory.Lease;
 import io.querator.queue.memory.PartitionMemory;
 import io.querator.queue.transfer.TransferTarget;
-import io.querator.queue.transfer.TransferTargets;
 import io.querator.storage.PartitionStore;
 import io.querator.storage.catalog.PauseHistory;
 import io.querator.storage.item.AffinityKey;
@@ -75,7 +74,6 @@ public final class TurnContext {
   private @Nullable Map<DropReason, Integer> dropped;
 
   private final PartitionStore store;
-  private final TransferTargets targets;
   private @Nullable TurnRows rows;
   private @Nullable CheckpointTurn checkpoints;
   private @Nullable ParkedJobs parked;
@@ -115,7 +113,6 @@ public final class TurnContext {
     changes = new TurnChanges(budget.begin(settings.account()));
     this.trail = new TurnTrail(context.trail(), memory);
     this.store = store;
-    targets = context.transfers();
     this.memory = memory;
     this.settings = settings;
     this.totals = totals;
@@ -508,10 +505,10 @@ public final class TurnContext {
     }
   }
 
-  /// Whether plain splits should be parked too. That locks version 0.3.0 out, so it is done only
-  /// when the partition might otherwise stop serving the groups of their parts.
+  /// Whether plain splits should be parked too. That costs a stored key, so it is done only when
+  /// the partition might otherwise stop serving the groups of their parts.
   private boolean needsRoomForMarkers() {
-    return memory.flow().groups.isCrowdedBySuspendedJobs() && targets.supportsJobFormat();
+    return memory.flow().groups.isCrowdedBySuspendedJobs();
   }
 
   public void cancel(ItemHead head, String reason) {

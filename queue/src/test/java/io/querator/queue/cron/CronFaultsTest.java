@@ -64,7 +64,7 @@ final class CronFaultsTest {
   void runsOnce(Step step, CommitFault fault, boolean failover) {
     for (Overlap overlap : Overlap.values()) {
       CronHarness queue = new CronHarness(step != Step.ADD);
-      queue.first.supportsBatches = !step.name().startsWith("LEGACY");
+      queue.first.startsBatches = !step.name().startsWith("LEGACY");
       queue.put(overlap);
       assertRunsOnce(queue, step, fault, failover);
     }

@@ -97,7 +97,7 @@ final class CheckpointHistory {
     this.defect = defect;
     random = new SplittableRandom(seed);
     network = new SimulatedNetwork(random.split(), TransferHistory.Defect.NONE, () -> {});
-    network.supportsBatches = true;
+    network.startsBatches = true;
     network.sendersAreNew = false;
     Faults faults = network.untilReliable(Faults.seeded(random.split(), random.nextDouble(0.03)));
     PartitionStore store =

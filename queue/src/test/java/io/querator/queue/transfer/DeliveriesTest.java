@@ -37,8 +37,8 @@ final class DeliveriesTest {
   /// Knows five waiting items at a time.
   private final LoopHarness partition = new LoopHarness(SETTINGS, LoopHarness.small(100, 100), 100);
 
-  DeliveriesTest(boolean supportsBatches) {
-    partition.supportsBatches = supportsBatches;
+  DeliveriesTest(boolean startsBatches) {
+    partition.startsBatches = startsBatches;
   }
 
   private List<ItemId> leased(String... payloads) {

@@ -135,18 +135,18 @@ final class ReceiptsTest {
   }
 
   @Test
-  void storesNoStateWhileTheClusterHasAnOlderNodeAndKeepsItsProtocolForThoseRows() {
+  void keepsThePerItemProtocolForRowsFromBeforeTheFirstBatch() {
     List<Command<?>> sent = new ArrayList<>();
-    sender.supportsBatches = false;
+    sender.startsBatches = false;
     sender.recipient = _ -> new Outcome.Unknown<>();
     deadLetter("old");
     assertThat(sender.loop.usesBatches()).isFalse();
     assertThat(sender.storedState(StateKind.TRANSFER_START)).isEmpty();
 
-    sender.supportsBatches = true;
+    sender.startsBatches = true;
     deadLetter("new");
     sender.restart();
-    sender.supportsBatches = false;
+    sender.startsBatches = false;
     sender.recipient =
         command -> {
           sent.add(command);

@@ -34,8 +34,8 @@ import org.junit.jupiter.params.provider.ValueSource;
 final class RedriveTest {
   private final LoopHarness partition = LoopHarness.simple();
 
-  RedriveTest(boolean supportsBatches) {
-    partition.supportsBatches = supportsBatches;
+  RedriveTest(boolean startsBatches) {
+    partition.startsBatches = startsBatches;
   }
 
   /// Produces an item, and gives its id.
@@ -156,7 +156,7 @@ final class RedriveTest {
   void sendsWhatLiesBeyondTheWindowAndMoreThanThePipelineKnows() {
     QueueSettings settings = new QueueSettings(LoopHarness.LEASE, Duration.ofHours(1), 0, "");
     LoopHarness small = new LoopHarness(settings, LoopHarness.small(3, 3), 100);
-    small.supportsBatches = partition.supportsBatches;
+    small.startsBatches = partition.startsBatches;
     small.redelivery = _ -> Delivery.FAILED;
     List<ItemId> ids = new ArrayList<>();
     List<String> payloads = new ArrayList<>();

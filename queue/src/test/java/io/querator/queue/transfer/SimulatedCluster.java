@@ -61,7 +61,7 @@ final class SimulatedCluster {
       Function<Batch, CommitResult> commit) {
     this.random = random;
     network = new SimulatedNetwork(random.split(), defect, () -> {});
-    network.supportsBatches = true;
+    network.startsBatches = true;
     double faultRate = random.nextDouble(0.05);
     store =
         new FaultyPartitionStore(

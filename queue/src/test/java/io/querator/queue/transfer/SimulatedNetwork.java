@@ -40,7 +40,7 @@ final class SimulatedNetwork implements TransferTargets, LegacyTransfers, RunTar
   final Set<String> silent = new HashSet<>();
 
   boolean reliable;
-  boolean supportsBatches;
+  boolean startsBatches;
 
   /// Whether a target may not have heard of its senders yet.
   boolean sendersAreNew = true;
@@ -121,8 +121,8 @@ final class SimulatedNetwork implements TransferTargets, LegacyTransfers, RunTar
   }
 
   @Override
-  public boolean supportsBatches() {
-    return supportsBatches;
+  public boolean startsBatches() {
+    return startsBatches;
   }
 
   @Override

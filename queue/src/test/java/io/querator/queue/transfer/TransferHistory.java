@@ -86,7 +86,7 @@ final class TransferHistory {
   private final PartitionContext context;
   private final List<SimulatedPartition> senders;
 
-  /// Whether nodes of 0.2.0 come and go. Such a history avoids what their protocol cannot handle.
+  /// Whether some rows use the per-item protocol. Such a history avoids what that cannot handle.
   private final boolean upgrading;
 
   private @Nullable Drain drain;
@@ -101,7 +101,7 @@ final class TransferHistory {
     random = new SplittableRandom(seed);
     upgrading = random.nextInt(4) == 0;
     network = new SimulatedNetwork(random.split(), defect, this::observe);
-    network.supportsBatches = !upgrading;
+    network.startsBatches = !upgrading;
     store = new FaultyPartitionStore(truth, faults(random.nextDouble(0.1)), this::isRejected);
     context =
         new PartitionContext(
@@ -188,7 +188,7 @@ final class TransferHistory {
 
   private void changeSomethingRare(SimulatedPartition sender) {
     if (upgrading) {
-      network.supportsBatches = random.nextInt(4) > 0;
+      network.startsBatches = random.nextInt(4) > 0;
       return;
     }
     switch (random.nextInt(6)) {
@@ -338,7 +338,7 @@ final class TransferHistory {
   // What the cluster does
 
   private void replaceOwner(SimulatedPartition partition) {
-    if (defect == Defect.OLD_ROWS_IN_BATCHES && network.supportsBatches) {
+    if (defect == Defect.OLD_ROWS_IN_BATCHES && network.startsBatches) {
       StateEntry start = new TransferStart(Long.MIN_VALUE).encode();
       StateChanges changes = new StateChanges(List.of(start), List.of());
       truth.commit(

@@ -1,6 +1,5 @@
 package io.querator.service.join;
 
-import io.querator.cluster.Release;
 import io.querator.queue.Partition;
 import io.querator.queue.PartitionStats;
 import io.querator.queue.budget.Reservation;
@@ -120,8 +119,7 @@ public final class JoinWatch implements OwnerTask {
     long began = now();
     try (Reservation memory = service.pools().deliveries().open(queue.account())) {
       Partition partition = slot.partitionNow();
-      // An older node cannot search for parts, and would count a part twice that is failed here.
-      if (partition != null && service.clusterSupports(Release.V0_4)) {
+      if (partition != null) {
         JoinRound.Findings before = findings.getOrDefault(slot.key(), JoinRound.Findings.NONE);
         findings.put(
             slot.key(),

@@ -27,7 +27,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.function.BiPredicate;
-import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -43,39 +42,22 @@ public final class TransferCalls implements TransferTargets {
   private final PartitionRouter router;
   private final InstantSource clock;
   private final DroppedItems droppedItems;
-  private final BooleanSupplier supportsBatches;
-  private final BooleanSupplier supportsJobFormat;
   private final LegacyTransfers legacy;
   private final AdmissionRules admission;
   private volatile BiPredicate<String, BatchId> outboxes = (_, _) -> true;
 
-  /// @param supportsBatches see [TransferTargets#supportsBatches]
   public TransferCalls(
       TransferDirectory directory,
       AdmissionRules admission,
       PartitionRouter router,
       InstantSource clock,
-      DroppedItems droppedItems,
-      BooleanSupplier supportsBatches,
-      BooleanSupplier supportsJobFormat) {
+      DroppedItems droppedItems) {
     this.directory = directory;
     this.admission = admission;
     this.router = router;
     this.clock = clock;
     this.droppedItems = droppedItems;
-    this.supportsBatches = supportsBatches;
-    this.supportsJobFormat = supportsJobFormat;
     legacy = new LegacyTransferCalls(directory, router, clock);
-  }
-
-  @Override
-  public boolean supportsBatches() {
-    return supportsBatches.getAsBoolean();
-  }
-
-  @Override
-  public boolean supportsJobFormat() {
-    return supportsJobFormat.getAsBoolean();
   }
 
   @Override

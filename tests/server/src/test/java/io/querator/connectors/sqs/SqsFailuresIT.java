@@ -29,7 +29,6 @@ import io.querator.api.push.LocalPush;
 import io.querator.api.queue.QueueDirectory;
 import io.querator.api.quota.Quotas;
 import io.querator.api.route.Forwarding;
-import io.querator.api.wiring.FeatureGate;
 import io.querator.api.wiring.Wiring;
 import io.querator.client.Call;
 import io.querator.cluster.NodeId;
@@ -84,7 +83,7 @@ class SqsFailuresIT {
     Api api =
         new Api(
             handlers,
-            FeatureGate.OPEN,
+            () -> true,
             new Api.Policy(() -> {}, 10, CallObserver.NONE, AccessObserver.NONE));
     SqsAdapter.Backend backend =
         new SqsAdapter.Backend(

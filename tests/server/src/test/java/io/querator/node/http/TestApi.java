@@ -15,7 +15,6 @@ import io.querator.api.Caller;
 import io.querator.api.Disconnect;
 import io.querator.api.ReplyException;
 import io.querator.api.RequestContext;
-import io.querator.api.wiring.FeatureGate;
 import io.querator.client.BodyLimit;
 import io.querator.client.Call;
 import io.querator.client.Outcome;
@@ -110,7 +109,7 @@ final class TestApi {
     server.serve(
         new Api(
             handlers,
-            FeatureGate.OPEN,
+            () -> true,
             new Api.Policy(() -> {}, settings.callsMax(), observer, AccessObserver.NONE)));
     return server;
   }
