@@ -1020,11 +1020,12 @@ calls:
     tag: queues
     summary: Changes a queue.
     description: |
-      `lease_timeout`, `expire_timeout` and `requested_partitions` change only if they are given and not zero. `max_attempts`,
-      `reference` and `dead_queue` are always overwritten. The number of partitions can change while the queue is in use; a
-      partition is removed only after it has been drained.
+      The call changes only the settings that it names, unless it has `if_updated_at`. An empty text or 0 clears a setting, but
+      leaves `lease_timeout`, `expire_timeout` and `requested_partitions` as they are. `created_at`, `updated_at`, `partitions` and
+      `namespace` are ignored, so you can send back a response of queues.info. The number of partitions can change while the queue
+      is in use; a partition is removed only after it has been drained.
     requests:
-      four-partitions: {"queue_name":"email-queue","max_attempts":5,"requested_partitions":4,"reference":"mail@example.com"}
+      four-partitions: {"queue_name":"email-queue","requested_partitions":4}
     errors:
       - $ref: '#/components/x-messages/transport'
       - 400 queue has changed; read '<n>' again, and repeat your change

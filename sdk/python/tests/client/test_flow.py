@@ -55,7 +55,9 @@ def test_a_new_flow_leaves_the_other_settings(client, queue):
     try:
         assert client.get_flow(name) == flow
         client.set_flow(name, Flow())
-        assert client.get_flow(name) == Flow()
+        assert client.get_flow(name) == Flow(tenants={"a": Tenant(paused=True)})
+        client.set_flow(name, Flow(tenants={"a": Tenant(paused=False)}))
+        assert client.get_flow(name) == Flow(tenants={"a": Tenant()})
         info = client.call("queues.info", {"queue_name": name})
         assert (info["dead_queue"], info["max_attempts"]) == (queue, 10)
     finally:

@@ -148,7 +148,7 @@ export class Client {
    */
   async updateQueue(name: string, options: QueueOptions): Promise<void> {
     const changes = writeQueue(name, options);
-    // An update without these three would clear them.
+    // Previous release: its nodes clear these three fields if an update leaves them out.
     const { dead_queue, reference, max_attempts } = await this.#info(name);
     await this.call("queues.update", { dead_queue, reference, max_attempts, ...changes });
   }
@@ -169,7 +169,7 @@ export class Client {
     return readFlow((await this.#info(queue)).flow);
   }
 
-  /** Replaces the whole flow, like `updateQueue(queue, { flow })`. */
+  /** Replaces all limits and tenant rules. A tenant stays paused unless its rule has `paused: false`. */
   async setFlow(queue: string, flow: Flow): Promise<void> {
     if (!flow) throw new TypeError("a flow must be an object; {} removes all limits");
     await this.updateQueue(queue, { flow });

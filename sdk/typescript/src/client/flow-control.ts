@@ -16,7 +16,7 @@ export interface FlowLimits {
 export interface Tenant extends FlowLimits {
   /** Its share of the workers' time, from 0.001 to 1000. Default: 1. */
   weight?: number;
-  /** None of its items is leased. */
+  /** None of its items is leased. `false` resumes the tenant. Default: its state stays. */
   paused?: boolean;
 }
 

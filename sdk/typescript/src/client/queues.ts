@@ -33,8 +33,8 @@ export interface QueueOptions {
   /** The longest back-off. Default: an hour. */
   retryDelayMaxMs?: number;
   /**
-   * Replaces all limits and tenant rules. `putQueue` keeps a tenant paused unless its rule has `paused: false`, whereas
-   * `updateQueue` also replaces the pauses. Default: no limits, and equal weights.
+   * Replaces all limits and tenant rules. A tenant stays paused unless its rule has `paused: false`. Default: no limits,
+   * and equal weights.
    */
   flow?: Flow;
   /** Deletes expired items instead of dead-lettering them. Default: false. */

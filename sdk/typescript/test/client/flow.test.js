@@ -46,7 +46,9 @@ nodeTest("a new flow leaves the other settings", async ({ client, queue }) => {
     await assert.rejects(client.setFlow(name, { tenants: [{ name: "a" }] }), /tenants must be an object/);
     assert.deepEqual(await client.getFlow(name), flow);
     await client.setFlow(name, {});
-    assert.deepEqual(await client.getFlow(name), {});
+    assert.deepEqual(await client.getFlow(name), { tenants: { a: { paused: true } } });
+    await client.setFlow(name, { tenants: { a: { paused: false } } });
+    assert.deepEqual(await client.getFlow(name), { tenants: { a: {} } });
     const info = await client.call("queues.info", { queue_name: name });
     assert.deepEqual([info.dead_queue, info.max_attempts], [queue, 10]);
   } finally {

@@ -146,7 +146,7 @@ class AsyncClientMethods:
         - `lease_timeout`: how long the items of a crashed worker stay leased. Default: a minute.
         - `expire_timeout`: how long an item is kept. Default: 30 days.
         - `retry_delay`: the first back-off, by default a second. It doubles up to `retry_delay_max`, an hour.
-        - `flow`: replaces all limits and tenant rules. Paused tenants stay paused; `set_flow` resumes them.
+        - `flow`: replaces all limits and tenant rules. A tenant stays paused unless it has `paused=False`.
         - `drop_expired`: deletes expired items instead of dead-lettering them. Default: false.
         - `tags`: replaces the queue's tags, which are for your own use.
         - `keep`: how long completed, dead and cancelled items are kept, with results. Default: not at all.
@@ -352,7 +352,7 @@ class AsyncClientMethods:
         return read_flow(await self.call("queues.info", {"queue_name": queue}))
 
     async def set_flow(self, queue: str, flow: Flow) -> None:
-        """Replaces the whole flow. The queue's other settings are read, and written back."""
+        """Replaces all limits and tenant rules. A tenant stays paused unless it has `paused=False`."""
         await self.update_queue(queue, flow=require_flow(flow))
 
     async def put_schedule(self, queue: str, schedule: Schedule) -> ScheduleState:

@@ -19,8 +19,8 @@ class Tenant:
     """Deliveries a second. Default: no limit."""
     burst: int | None = None
     """Deliveries at once. Default: one second's worth."""
-    paused: bool = False
-    """None of its items is leased."""
+    paused: bool | None = None
+    """None of its items is leased. `False` resumes the tenant. Default: its state stays."""
 
 
 @dataclass(frozen=True, kw_only=True)
@@ -58,11 +58,7 @@ def write_flow(flow: Flow) -> Json:
     written = _given({name: getattr(flow, name) for name in _NUMBERS})
     if flow.patience is not None:
         written["patience"] = as_text("patience", flow.patience)
-    # `paused` is never sent as false, because `queues.put` would then undo an operator's pause.
-    written["tenants"] = [
-        _given({"name": name, **asdict(tenant), "paused": tenant.paused or None})
-        for name, tenant in flow.tenants.items()
-    ]
+    written["tenants"] = [_given({"name": name, **asdict(tenant)}) for name, tenant in flow.tenants.items()]
     return written
 
 

@@ -83,7 +83,8 @@ def write_create(name: str, settings: Json) -> Json:
 
 
 def write_update(info: Json, settings: Json) -> Json:
-    """Returns an update of the queue `info`. It repeats the fields that the node would otherwise clear."""
+    """Returns an update of the queue `info`."""
+    # Previous release: its nodes clear these fields if an update leaves them out.
     kept = ("queue_name", "dead_queue", "reference", "max_attempts")
     return {name: info[name] for name in kept if name in info} | settings
 

@@ -490,7 +490,9 @@ public final class QueratorClient implements AutoCloseable {
     call(Call.QUEUES_CREATE, request);
   }
 
-  /// Changes a queue.
+  /// Changes the settings that the request has, and keeps the others. A node of version 0.8.0 also
+  /// clears an absent `dead_queue`, `reference` or `max_attempts`, which [#updateQueue(String,
+  /// Consumer)] prevents.
   public void updateQueue(QueueInfo request) {
     call(Call.QUEUES_UPDATE, request);
   }
@@ -510,6 +512,12 @@ public final class QueratorClient implements AutoCloseable {
     } else {
       // An absent flow would keep the limits that the caller has cleared.
       after.setFlow(after.getFlow());
+      after.getFlowBuilder().getTenantsBuilderList().forEach(one -> one.setPaused(one.getPaused()));
+    }
+    // Likewise, an absent field would keep the value that the caller has cleared.
+    after.setReference(after.getReference()).setMaxAttempts(after.getMaxAttempts());
+    if (before.hasDeadQueue()) {
+      after.setDeadQueue(after.getDeadQueue());
     }
     after.setQueueName(queueName).clearCreatedAt().clearUpdatedAt().clearPartitions().clearPaused();
     updateQueue(after.build());

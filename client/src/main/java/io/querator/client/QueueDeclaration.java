@@ -44,39 +44,37 @@ public record QueueDeclaration(QueuesPutRequest request) {
             .build());
   }
 
-  /// The settings with which the dead-letter queue of `queue` is created.
-  public static QueueInfo deadQueueOf(QueueInfo queue) {
+  /// The settings with which a missing dead-letter queue is created.
+  public static QueueInfo newDeadQueue(String name, String namespace) {
     QueuesPutRequest dead =
         QueuesPutRequest.newBuilder()
-            .setQueueName(queue.getDeadQueue())
-            .setNamespace(queue.getNamespace())
+            .setQueueName(name)
+            .setNamespace(namespace)
             .setDeadQueue("")
             .build();
     return new QueueDeclaration(dead).newQueue();
   }
 
-  /// The settings of an existing queue after the call. Unlike [#applyTo], this keeps the pauses of
-  /// tenants, and removes the limit on attempts together with the dead-letter queue.
-  public QueueInfo existingQueue(QueueInfo before) {
-    QueueInfo.Builder after = applyTo(before).toBuilder();
+  /// The update that the call makes to an existing queue. It removes the limit on attempts together
+  /// with the dead-letter queue.
+  public QueueInfo changes() {
+    QueueInfo.Builder changes = applyTo(QueueInfo.getDefaultInstance()).toBuilder();
     if (request.hasDeadQueue() && request.getDeadQueue().isEmpty() && !request.hasMaxAttempts()) {
-      after.setMaxAttempts(0);
+      changes.setMaxAttempts(0);
     }
-    if (request.hasFlow()) {
-      after.getFlowBuilder().clearTenants().addAllTenants(tenantsWithPauses(before.getFlow()));
-    }
-    return after.build();
+    return changes.build();
   }
 
-  /// A paused tenant that the request does not list gets the limits of the unlisted tenants.
-  private List<QueueTenant> tenantsWithPauses(QueueFlow stored) {
+  /// Returns `given` with the tenants' pauses of `stored`, except where it says `paused` itself. A
+  /// paused tenant that it does not list gets the limits of the unlisted tenants.
+  public static QueueFlow withPauses(QueueFlow given, QueueFlow stored) {
     Set<String> paused = new LinkedHashSet<>();
     stored.getTenantsList().stream()
         .filter(QueueTenant::getPaused)
         .forEach(tenant -> paused.add(tenant.getName()));
     List<QueueTenant> tenants = new ArrayList<>();
     QueueTenant unlisted = QueueTenant.getDefaultInstance();
-    for (QueueTenant tenant : request.getFlow().getTenantsList()) {
+    for (QueueTenant tenant : given.getTenantsList()) {
       boolean wasPaused = paused.remove(tenant.getName());
       boolean isPaused = tenant.hasPaused() ? tenant.getPaused() : wasPaused;
       tenants.add(
@@ -89,7 +87,7 @@ public record QueueDeclaration(QueuesPutRequest request) {
     for (String name : paused) {
       tenants.add(unlisted.toBuilder().setName(name).setPaused(true).build());
     }
-    return tenants;
+    return given.toBuilder().clearTenants().addAllTenants(tenants).build();
   }
 
   /// Returns `before` with the fields that the request has.

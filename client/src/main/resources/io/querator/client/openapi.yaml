@@ -2091,9 +2091,10 @@ paths:
       operationId: queuesUpdate
       summary: Changes a queue.
       description: |
-        `lease_timeout`, `expire_timeout` and `requested_partitions` change only if they are given and not zero. `max_attempts`,
-        `reference` and `dead_queue` are always overwritten. The number of partitions can change while the queue is in use; a
-        partition is removed only after it has been drained.
+        The call changes only the settings that it names, unless it has `if_updated_at`. An empty text or 0 clears a setting, but
+        leaves `lease_timeout`, `expire_timeout` and `requested_partitions` as they are. `created_at`, `updated_at`, `partitions` and
+        `namespace` are ignored, so you can send back a response of queues.info. The number of partitions can change while the queue
+        is in use; a partition is removed only after it has been drained.
       x-body-max-bytes: 512000
       x-body-max-text: 500.0KiB
       parameters:
@@ -2105,7 +2106,7 @@ paths:
             schema: {$ref: '#/components/schemas/QueueInfo'}
             examples:
               four-partitions:
-                value: {"queue_name": "email-queue", "max_attempts": 5, "requested_partitions": 4, "reference": "mail@example.com"}
+                value: {"queue_name": "email-queue", "requested_partitions": 4}
           application/protobuf:
             schema: {$ref: '#/components/schemas/Protobuf'}
             x-protobuf-message: querator.QueueInfo
@@ -7698,7 +7699,7 @@ components:
           x-protobuf-number: 104
           x-protobuf-type: querator.QueuePaused
         flow:
-          description: In an update, this replaces all flow settings. If it is absent, they stay unchanged.
+          description: In an update, this replaces all limits and tenant rules. A paused tenant stays paused, even if it is not listed, unless its rule sets `paused` to false.
           $ref: '#/components/schemas/QueueFlow'
           x-protobuf-name: flow
           x-protobuf-number: 120
@@ -7755,7 +7756,7 @@ components:
           x-protobuf-number: 400
           x-protobuf-type: repeated querator.FailureHandler
         if_updated_at:
-          description: Only in requests. The update fails with the reason `changed` unless this is the queue's `updated_at`, so it cannot undo a change that was made after you read the queue.
+          description: Only in requests. The update fails with the reason `changed` unless this is the queue's `updated_at`, so it cannot undo a change that was made after you read the queue. Such an update must be an edited response of `queues.info`, because it clears an absent `dead_queue`, `reference` or `max_attempts`, and its `flow` replaces the tenants' pauses.
           type: string
           format: date-time
           x-protobuf-name: ifUpdatedAt
@@ -7958,7 +7959,7 @@ components:
           x-protobuf-number: 5
           x-protobuf-type: int32
         paused:
-          description: If true, none of the tenant's items are leased. If it is absent, queues.put keeps the tenant's current state, and queues.update resumes the tenant.
+          description: If true, none of the tenant's items are leased. If it is absent, the tenant keeps its current state.
           type: boolean
           x-protobuf-name: paused
           x-protobuf-number: 6

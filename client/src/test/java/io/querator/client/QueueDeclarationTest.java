@@ -22,8 +22,8 @@ class QueueDeclarationTest {
     return QueueFlow.newBuilder().addAllTenants(List.of(tenants)).build();
   }
 
-  private static QueueInfo put(QueuesPutRequest.Builder request, QueueInfo before) {
-    return new QueueDeclaration(request.build()).existingQueue(before);
+  private static QueueInfo changes(QueuesPutRequest.Builder request) {
+    return new QueueDeclaration(request.build()).changes();
   }
 
   @Test
@@ -31,24 +31,23 @@ class QueueDeclarationTest {
     QueueFlow stored =
         flow(paused("listed", 9), paused("unlisted", 9), paused("resumed", 9), tenant("gone", 9));
     QueueTenant resumed = tenant("resumed", 2).toBuilder().setPaused(false).build();
-    var request =
-        QueuesPutRequest.newBuilder().setFlow(flow(tenant("listed", 1), resumed, tenant("", 3)));
+    QueueFlow given = flow(tenant("listed", 1), resumed, tenant("", 3));
 
-    QueueInfo after = put(request, QueueInfo.newBuilder().setFlow(stored).build());
+    QueueFlow after = QueueDeclaration.withPauses(given, stored);
 
-    assertThat(after.getFlow())
+    assertThat(after)
         .isEqualTo(
             flow(paused("listed", 1), tenant("resumed", 2), tenant("", 3), paused("unlisted", 3)));
-    assertThat(put(request, after)).isEqualTo(after);
+    assertThat(QueueDeclaration.withPauses(given, after)).isEqualTo(after);
   }
 
   @Test
   void removesTheLimitOnAttemptsWithTheDeadLetterQueue() {
-    QueueInfo before = QueueInfo.newBuilder().setDeadQueue("dead").setMaxAttempts(10).build();
     var request = QueuesPutRequest.newBuilder();
 
-    assertThat(put(request, before).getMaxAttempts()).isEqualTo(10);
-    assertThat(put(request.setDeadQueue(""), before).getMaxAttempts()).isZero();
-    assertThat(put(request.setMaxAttempts(3), before).getMaxAttempts()).isEqualTo(3);
+    assertThat(changes(request).hasMaxAttempts()).isFalse();
+    assertThat(changes(request.setDeadQueue("")))
+        .isEqualTo(QueueInfo.newBuilder().setDeadQueue("").setMaxAttempts(0).build());
+    assertThat(changes(request.setMaxAttempts(3)).getMaxAttempts()).isEqualTo(3);
   }
 }

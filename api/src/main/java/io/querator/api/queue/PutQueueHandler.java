@@ -5,9 +5,9 @@ import io.querator.api.CallHandler;
 import io.querator.api.QueueLookup;
 import io.querator.api.Refusals;
 import io.querator.api.RequestContext;
-import io.querator.api.field.FlowFields;
 import io.querator.api.plan.Changes;
 import io.querator.api.plan.Draft;
+import io.querator.api.queue.DefinitionChanges.Change;
 import io.querator.client.Permission;
 import io.querator.client.QueueDeclaration;
 import io.querator.client.message.PlannedChange;
@@ -20,7 +20,6 @@ import io.querator.storage.catalog.QueueDefinition;
 import io.querator.storage.catalog.QueueRecord;
 import java.util.List;
 import java.util.Optional;
-import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
@@ -33,18 +32,18 @@ import org.jspecify.annotations.Nullable;
 final class PutQueueHandler implements CallHandler<QueuesPutRequest, QueuesPutResponse> {
 
   private final CreateQueueHandler creates;
-  private final UpdateQueueHandler updates;
+  private final DefinitionChanges changes;
   private final NodeService service;
   private final QueueLookup queues;
   private final QueueChecks checks;
   private final NameLocks creating = new NameLocks();
 
-  PutQueueHandler(CreateQueueHandler creates, UpdateQueueHandler updates) {
+  PutQueueHandler(CreateQueueHandler creates, DefinitionChanges changes, QueueLookup queues) {
     this.creates = creates;
-    this.updates = updates;
-    service = updates.service();
-    queues = updates.queues();
-    checks = updates.checks();
+    this.changes = changes;
+    this.queues = queues;
+    service = changes.service();
+    checks = changes.checks();
   }
 
   @Override
@@ -76,9 +75,10 @@ final class PutQueueHandler implements CallHandler<QueuesPutRequest, QueuesPutRe
     QueueRecord stored = draft.find(name);
     if (stored == null) {
       String namespace = checkNew(request, draft.find(fresh.getDeadQueue()), access);
-      UpdateQueueHandler.checkUnchanged(fresh, null);
+      DefinitionChanges.checkUnchanged(fresh, null);
       boolean missing = checks.isDeadQueueMissing(fresh, namespace, "", access, draft::find);
-      return plan(new Change(fresh, creates.definition(fresh, access), missing), draft, access);
+      Change change = new Change(creates.definition(fresh, access), missing);
+      return plan(name, namespace, change, draft, access);
     }
     access.check(stored.namespace(), name);
     checkMayExist(request, stored);
@@ -87,16 +87,15 @@ final class PutQueueHandler implements CallHandler<QueuesPutRequest, QueuesPutRe
       throw Refusals.invalid("topic is invalid; " + ignored.getFirst());
     }
     return checkChange(stored, declaration, access, draft::find)
-        .map(change -> plan(change, draft, access))
+        .map(change -> plan(name, stored.namespace(), change, draft, access))
         .orElse(Changes.UNCHANGED);
   }
 
-  private PlannedChange plan(Change change, Draft draft, CallAccess access) {
-    String name = change.queue().getQueueName();
-    String namespace = Namespaces.orDefault(change.queue().getNamespace());
-    String deadQueue = change.needsDeadQueue() ? change.definition().deadQueue() : "";
-    if (change.needsDeadQueue()) {
-      draft.put(deadQueue, namespace, checkNewDeadQueue(change.queue(), access));
+  private PlannedChange plan(
+      String name, String namespace, Change change, Draft draft, CallAccess access) {
+    String deadQueue = change.lacksDeadQueue() ? change.definition().deadQueue() : "";
+    if (change.lacksDeadQueue()) {
+      draft.put(deadQueue, namespace, checkNewDeadQueue(deadQueue, namespace, access));
     }
     QueueRecord before = draft.find(name);
     QueueRecord after = draft.put(name, namespace, change.definition());
@@ -110,9 +109,6 @@ final class PutQueueHandler implements CallHandler<QueuesPutRequest, QueuesPutRe
             : new WorkAtRisk(service).ofChange(name, before.definition(), after.definition());
     return planned.toBuilder().setNewDeadQueue(deadQueue).addAllWarnings(risks).build();
   }
-
-  /// A change that has passed the checks.
-  private record Change(QueueInfo queue, QueueDefinition definition, boolean needsDeadQueue) {}
 
   private static void checkRequest(QueueInfo fresh, CallAccess access) {
     QueueChecks.syntax(fresh);
@@ -140,11 +136,11 @@ final class PutQueueHandler implements CallHandler<QueuesPutRequest, QueuesPutRe
     boolean byDefault = !request.hasDeadQueue() && !queue.getDeadQueue().isEmpty();
     String namespace =
         checkNew(request, byDefault ? checks.known(queue.getDeadQueue()) : null, access);
-    UpdateQueueHandler.checkUnchanged(queue, null);
-    boolean missing = checks.isDeadQueueMissing(queue, namespace, "", access);
+    DefinitionChanges.checkUnchanged(queue, null);
+    boolean missing = checks.isDeadQueueMissing(queue, namespace, "", access, checks::known);
     QueueDefinition definition = creates.definition(queue, access);
     creates.quotas().checkQueues(namespace, missing ? 2 : 1);
-    boolean createdDeadQueue = missing && createDeadQueue(queue, access);
+    boolean createdDeadQueue = missing && createDeadQueue(queue.getDeadQueue(), namespace, access);
     DefinitionResult result = creates.create(name, namespace, definition);
     if (result == DefinitionResult.EXISTS) {
       return false;
@@ -174,17 +170,15 @@ final class PutQueueHandler implements CallHandler<QueuesPutRequest, QueuesPutRe
     return namespace;
   }
 
-  private QueueDefinition checkNewDeadQueue(QueueInfo queue, CallAccess access) {
-    access.check(
-        Permission.QUEUE_CREATE, Namespaces.orDefault(queue.getNamespace()), queue.getDeadQueue());
-    return creates.definition(QueueDeclaration.deadQueueOf(queue), access);
+  private QueueDefinition checkNewDeadQueue(String name, String namespace, CallAccess access) {
+    access.check(Permission.QUEUE_CREATE, namespace, name);
+    return creates.definition(QueueDeclaration.newDeadQueue(name, namespace), access);
   }
 
   /// @return false if another call has created it meanwhile
-  private boolean createDeadQueue(QueueInfo queue, CallAccess access) {
-    String name = queue.getDeadQueue();
-    String namespace = Namespaces.orDefault(queue.getNamespace());
-    DefinitionResult result = creates.create(name, namespace, checkNewDeadQueue(queue, access));
+  private boolean createDeadQueue(String name, String namespace, CallAccess access) {
+    DefinitionResult result =
+        creates.create(name, namespace, checkNewDeadQueue(name, namespace, access));
     if (result == DefinitionResult.EXISTS) {
       return false;
     }
@@ -194,22 +188,15 @@ final class PutQueueHandler implements CallHandler<QueuesPutRequest, QueuesPutRe
 
   private QueuesPutResponse update(QueueDeclaration declaration, CallAccess access) {
     String name = declaration.request().getQueueName();
-    AtomicReference<List<String>> risks = new AtomicReference<>(List.of());
-    Function<QueueRecord, Optional<QueueDefinition>> change =
-        stored -> {
-          Optional<QueueDefinition> after = changed(stored, declaration, access);
-          after.ifPresent(
-              one -> risks.set(new WorkAtRisk(service).ofChange(name, stored.definition(), one)));
-          return after;
-        };
-    DefinitionResult result = service.definitions().updateIfNeeded(name, change, deadline());
-    if (result == DefinitionResult.UNCHANGED) {
+    DefinitionChanges.Stored stored =
+        changes.store(name, before -> changed(before, declaration, access));
+    if (stored.result() == DefinitionResult.UNCHANGED) {
       // This keeps the audit log from getting a line each time that a process starts.
       access.markDryRun();
       return QueueDeclaration.UNCHANGED;
     }
-    Refusals.changed(name, result, "");
-    return QueueDeclaration.UPDATED.toBuilder().addAllWarnings(risks.get()).build();
+    Refusals.changed(name, stored.result(), "");
+    return QueueDeclaration.UPDATED.toBuilder().addAllWarnings(stored.warnings()).build();
   }
 
   /// Returns the new definition, after creating its dead-letter queue if necessary. Returns empty
@@ -217,10 +204,10 @@ final class PutQueueHandler implements CallHandler<QueuesPutRequest, QueuesPutRe
   private Optional<QueueDefinition> changed(
       QueueRecord stored, QueueDeclaration declaration, CallAccess access) {
     Optional<Change> change = checkChange(stored, declaration, access, checks::known);
-    if (change.isPresent() && change.get().needsDeadQueue()) {
-      QueueInfo queue = change.get().queue();
+    if (change.isPresent() && change.get().lacksDeadQueue()) {
+      String deadQueue = change.get().definition().deadQueue();
       creates.quotas().checkQueues(stored.namespace(), 1);
-      creating.run(queue.getDeadQueue(), () -> createDeadQueue(queue, access));
+      creating.run(deadQueue, () -> createDeadQueue(deadQueue, stored.namespace(), access));
     }
     return change.map(Change::definition);
   }
@@ -230,31 +217,16 @@ final class PutQueueHandler implements CallHandler<QueuesPutRequest, QueuesPutRe
       QueueDeclaration declaration,
       CallAccess access,
       Function<String, @Nullable QueueRecord> lookup) {
-    String name = stored.name();
     QueueDefinition before = stored.definition();
-    // An update keeps the other fields by itself if they are absent, so only these are copied.
-    QueueInfo.Builder kept =
-        QueueInfo.newBuilder()
-            .setNamespace(stored.namespace())
-            .setDeadQueue(before.deadQueue())
-            .setReference(before.reference())
-            .setMaxAttempts(before.maxAttempts());
-    if (declaration.request().hasFlow()) {
-      FlowFields.write(before.flow(), kept); // for the pauses of tenants
-    }
-    QueueInfo queue = declaration.existingQueue(kept.build());
-    UpdateQueueHandler.checkUnchanged(queue, stored);
-    QueueDefinition after = updates.checked(before, queue);
-    boolean missing =
-        checks.isDeadQueueMissing(queue, stored.namespace(), before.deadQueue(), access, lookup);
-    if (after.equals(before) && !missing) {
+    Change change = changes.check(stored, before, declaration.changes(), access, lookup);
+    if (change.definition().equals(before) && !change.lacksDeadQueue()) {
       return Optional.empty();
     }
-    access.check(Permission.QUEUE_UPDATE, stored.namespace(), name);
-    return Optional.of(new Change(queue, after, missing));
+    access.check(Permission.QUEUE_UPDATE, stored.namespace(), stored.name());
+    return Optional.of(change);
   }
 
   private long deadline() {
-    return updates.deadlines().ofDefinition();
+    return changes.deadlines().ofDefinition();
   }
 }

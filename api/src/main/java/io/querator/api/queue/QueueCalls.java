@@ -30,7 +30,7 @@ public final class QueueCalls {
     Namespaces namespaces = new Namespaces(access, service);
     CreateQueueHandler create =
         new CreateQueueHandler(service, checks, namespaces, quotas, deadlines);
-    UpdateQueueHandler update = new UpdateQueueHandler(service, queues, checks, deadlines);
+    DefinitionChanges changes = new DefinitionChanges(service, checks, deadlines);
     PauseHandler pause = new PauseHandler(service, queues, deadlines);
     ClearHandler clear = ClearHandler.of(queues, deadlines, routes);
     ReloadHandler reload = ReloadHandler.of(service, queues, deadlines, routes);
@@ -40,7 +40,7 @@ public final class QueueCalls {
     ListPartitionsHandler partitions =
         new ListPartitionsHandler(queues, routes.onNodes(Call.PARTITIONS_LIST, NODE_TIMEOUT));
 
-    PutQueueHandler put = new PutQueueHandler(create, update);
+    PutQueueHandler put = new PutQueueHandler(create, changes, queues);
     SubscriptionHandlers subscriptions =
         new SubscriptionHandlers(service, queues, deadlines, routes);
 
@@ -49,7 +49,7 @@ public final class QueueCalls {
     calls
         .onChange(Call.QUEUES_PUT, put)
         .onChange(Call.QUEUES_CREATE, create)
-        .onChange(Call.QUEUES_UPDATE, update)
+        .onChange(Call.QUEUES_UPDATE, new UpdateQueueHandler(queues, changes))
         .onChange(Call.QUEUES_DELETE, new DeleteQueueHandler(service, queues, deadlines))
         .on(Call.QUEUES_LIST, new ListQueuesHandler(queues))
         .on(Call.QUEUES_INFO, new QueueInfoHandler(queues))

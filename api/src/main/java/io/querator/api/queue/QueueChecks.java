@@ -110,7 +110,7 @@ public record QueueChecks(NodeService service) {
   ///
   /// @param before the queue's current dead-letter queue
   void deadQueue(QueueInfo queue, String namespace, String before, CallAccess access) {
-    if (isDeadQueueMissing(queue, namespace, before, access)) {
+    if (isDeadQueueMissing(queue, namespace, before, access, this::known)) {
       throw Refusals.invalid(
           RefusalCode.NO_DEAD_QUEUE,
           "dead_queue does not exist; '"
@@ -120,10 +120,7 @@ public record QueueChecks(NodeService service) {
   }
 
   /// As [#deadQueue], but a dead-letter queue that does not exist is not an error.
-  boolean isDeadQueueMissing(QueueInfo queue, String namespace, String before, CallAccess access) {
-    return isDeadQueueMissing(queue, namespace, before, access, this::known);
-  }
-
+  ///
   /// @param lookup returns the queue with a name, or null
   boolean isDeadQueueMissing(
       QueueInfo queue,

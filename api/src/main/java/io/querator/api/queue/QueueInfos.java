@@ -35,13 +35,19 @@ public final class QueueInfos {
             .setQueueName(record.name())
             .setCreatedAt(Timestamps.of(record.createdAt()))
             .setUpdatedAt(Timestamps.of(record.updatedAt()))
-            .setDeadQueue(definition.deadQueue())
-            .setReference(definition.reference())
             .setLeaseTimeout(GoDuration.format(definition.leaseTimeout()))
             .setExpireTimeout(GoDuration.format(definition.expireTimeout()))
-            .setMaxAttempts(definition.maxAttempts())
             .setRequestedPartitions(definition.partitions())
             .setNamespace(record.namespace());
+    if (!definition.deadQueue().isEmpty()) {
+      info.setDeadQueue(definition.deadQueue());
+    }
+    if (!definition.reference().isEmpty()) {
+      info.setReference(definition.reference());
+    }
+    if (definition.maxAttempts() > 0) {
+      info.setMaxAttempts(definition.maxAttempts());
+    }
     for (PartitionRecord partition : record.partitions()) {
       info.addPartitions(PartitionInfo.newBuilder().setPartition(partition.index()));
     }

@@ -176,7 +176,8 @@ public final class QueuesCommand extends NodeCommand {
         throw e;
       }
     }
-    boolean made = createIfAbsent(QueueDeclaration.deadQueueOf(queue));
+    boolean made =
+        createIfAbsent(QueueDeclaration.newDeadQueue(queue.getDeadQueue(), queue.getNamespace()));
     try {
       client().updateQueue(queue);
     } catch (QueratorException e) {

@@ -60,16 +60,7 @@ final class FakeCalls implements LocalCalls {
     this.jobs = jobs;
     on(Call.QUEUES_PUT, this::putQueue);
     on(Call.QUEUES_CREATE, this::createQueue);
-    on(
-        Call.QUEUES_UPDATE,
-        info ->
-            declare(
-                settings(info.getQueueName()).toBuilder()
-                    .clearDeadQueue()
-                    .clearMaxAttempts()
-                    .mergeFrom(info)
-                    .build(),
-                info.getFailureHandlersList()));
+    on(Call.QUEUES_UPDATE, this::updateQueue);
     on(Call.QUEUES_INFO, request -> settings(request.getQueueName()));
     on(
         Call.SCHEDULES_PUT,
@@ -199,7 +190,7 @@ final class FakeCalls implements LocalCalls {
       return QueueDeclaration.CREATED;
     }
     QueueInfo before = settings(request.getQueueName());
-    declare(declaration.existingQueue(before), request.getFailureHandlersList());
+    updateQueue(declaration.changes());
     return settings(request.getQueueName()).equals(before)
         ? QueueDeclaration.UNCHANGED
         : QueueDeclaration.UPDATED;
@@ -214,6 +205,16 @@ final class FakeCalls implements LocalCalls {
     return declare(info, info.getFailureHandlersList());
   }
 
+  private Reply updateQueue(QueueInfo changes) {
+    QueueInfo before = settings(changes.getQueueName());
+    QueueInfo.Builder after = before.toBuilder();
+    changes.getAllFields().forEach(after::setField);
+    if (changes.hasFlow()) {
+      after.setFlow(QueueDeclaration.withPauses(changes.getFlow(), before.getFlow()));
+    }
+    return declare(after.build(), changes.getFailureHandlersList());
+  }
+
   /// @param handlers the request's entries in `failure_handlers`
   private Reply declare(QueueInfo info, List<FailureHandler> handlers) {
     String name = info.getQueueName();
@@ -223,7 +224,7 @@ final class FakeCalls implements LocalCalls {
         FakeFailureHandlers.merge(info, stored, handlers, exists && jobs.queue(name).isPushed);
     jobs.create(name).settings = merged;
     if (!info.getDeadQueue().isEmpty() && !jobs.queues.containsKey(info.getDeadQueue())) {
-      declare(QueueDeclaration.deadQueueOf(info), List.of());
+      declare(QueueDeclaration.newDeadQueue(info.getDeadQueue(), info.getNamespace()), List.of());
     }
     return OK;
   }

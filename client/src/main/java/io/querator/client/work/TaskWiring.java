@@ -28,8 +28,7 @@ public record TaskWiring(Worker.Builder worker) {
   /// Gives the worker the settings to assume if its API key may not read those of the queue.
   public void assume(QueuesPutRequest declaration) {
     worker.declared.put(
-        declaration.getQueueName(),
-        new QueueDeclaration(declaration).existingQueue(QueueTimes.ASSUMED));
+        declaration.getQueueName(), new QueueDeclaration(declaration).applyTo(QueueTimes.ASSUMED));
   }
 
   /// @param declarations runs before the first lease, and must end when it is interrupted

@@ -101,7 +101,7 @@ final class QueueChanges {
     String name = info.getQueueName();
     RedrivePolicy policy = RedrivePolicy.parse(json).orElse(null);
     if (policy == null || policy.target().equals(name)) {
-      info.clearDeadQueue().clearMaxAttempts();
+      info.setDeadQueue("").setMaxAttempts(0);
       return;
     }
     if (!SqsQueue.isValidName(policy.target())) {

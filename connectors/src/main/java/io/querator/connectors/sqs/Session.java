@@ -141,7 +141,13 @@ final class Session {
   /// Like [#update], with the rights of another caller.
   void updateAs(Caller updater, String name, Function<SqsQueue, QueueInfo.Builder> change) {
     QueueInfo named = QueueInfo.newBuilder().setQueueName(name).build();
-    Function<QueueRecord, QueueInfo> edit = stored -> change.apply(new SqsQueue(stored)).build();
+    Function<QueueRecord, QueueInfo> edit =
+        stored -> {
+          QueueInfo.Builder info = change.apply(new SqsQueue(stored));
+          // A change that keeps the dead-letter queue succeeds even if that queue was deleted.
+          boolean keeps = info.getDeadQueue().equals(stored.definition().deadQueue());
+          return (keeps ? info.clearDeadQueue() : info).build();
+        };
     retry(
         () ->
             backend

@@ -7,9 +7,12 @@ import com.fasterxml.jackson.databind.ObjectMapper;
 import com.google.protobuf.Descriptors.FieldDescriptor;
 import io.querator.client.message.QueuesPutRequest;
 import java.io.IOException;
+import java.util.List;
 import java.util.Set;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /// The compiler does not notice if a call ignores a queue's setting, or resets one that the request
 /// leaves out.
@@ -20,18 +23,21 @@ class QueueUpdatesTest {
   /// A queue cannot have this setting together with `drop_expired`, so it has a test of its own.
   private static final String STRICT_ORDER = "strict_order";
 
-  /// `queues.update` resets these settings if they are absent.
-  private static final String REPLACED = "'dead_queue':'dead','reference':'shop','max_attempts':3";
-
   /// A value other than the default for every setting, written as `queues.info` returns it.
   private static final String ALL =
-      REPLACED
-          + """
-          ,'lease_timeout':'7s','expire_timeout':'5h0m0s','requested_partitions':2,
-          'retry_delay':'3s','retry_delay_max':'9s','retry_factor':1.5,'count_retries':true,
-          'flow':{'max_leased':4},'drop_expired':true,'tags':{'entries':{'team':'a'}},
-          'keep':'2h0m0s','failure_handlers':[{'kind':'order','handler':'undo'}]
-          """;
+      """
+      'dead_queue':'dead','reference':'shop','max_attempts':3,
+      'lease_timeout':'7s','expire_timeout':'5h0m0s','requested_partitions':2,
+      'retry_delay':'3s','retry_delay_max':'9s','retry_factor':1.5,'count_retries':true,
+      'flow':{'max_leased':4},'drop_expired':true,'tags':{'entries':{'team':'a'}},
+      'keep':'2h0m0s','failure_handlers':[{'kind':'order','handler':'undo'}]
+      """;
+
+  private static final String PAUSED_TENANTS =
+      """
+      'flow':{'tenants':[
+        {'name':'a','paused':true},{'name':'b','paused':true},{'name':'c','paused':true}]}
+      """;
 
   @AutoClose private final TestNode node = new TestNode();
 
@@ -57,10 +63,71 @@ class QueueUpdatesTest {
 
     assertThat(post("queues.put", "jobs", "").path("result").asText()).isEqualTo("unchanged");
     post("queues.put", "jobs", "'reference':'other'");
-    post("queues.update", "jobs", REPLACED);
+    post("queues.update", "jobs", "'reference':'shop'");
 
     assertHasAll("jobs");
     assertThat(post("queues.info", "jobs", "").at("/paused/lease").asBoolean()).isTrue();
+  }
+
+  @Test
+  void anUpdateAcceptsAResponseOfInfo() throws IOException {
+    post("queues.put", "jobs", ALL);
+
+    TestNode.Answer answer =
+        node.post("/v1/queues.update", post("queues.info", "jobs", "").toString());
+
+    assertThat(answer.status()).isEqualTo(200);
+    assertHasAll("jobs");
+  }
+
+  @Test
+  void anUpdateClearsTheSettingsThatItNamesWithEmptyValues() {
+    post("queues.put", "jobs", ALL);
+
+    post("queues.update", "jobs", "'dead_queue':'','reference':'','retry_delay':''");
+
+    JsonNode info = post("queues.info", "jobs", "");
+    assertThat(List.of("dead_queue", "reference", "retry_delay"))
+        .allMatch(name -> info.path(name).asText().isEmpty());
+    assertThat(info.path("max_attempts").asInt()).isEqualTo(3);
+  }
+
+  @Test
+  void anUpdateNeedsTheDeadLetterQueueOnlyIfItNamesIt() {
+    post("queues.put", "jobs", "");
+    post("queues.delete", "jobs-dead", "'force':true");
+
+    post("queues.update", "jobs", "'reference':'other'");
+    TestNode.Answer named =
+        node.post("/v1/queues.update", "{'queue_name':'jobs','dead_queue':'jobs-dead'}");
+
+    assertThat(post("queues.info", "jobs", "").path("dead_queue").asText()).isEqualTo("jobs-dead");
+    assertThat(named.body().path("message").asText()).startsWith("dead_queue does not exist");
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"queues.put", "queues.update"})
+  void aFlowResumesOnlyTheTenantsForWhichItSaysSo(String call) {
+    post("queues.put", "jobs", PAUSED_TENANTS);
+
+    post(call, "jobs", "'flow':{'tenants':[{'name':'a','weight':2},{'name':'b','paused':false}]}");
+
+    assertThat(post("queues.info", "jobs", "").at("/flow/tenants"))
+        .filteredOn(tenant -> tenant.path("paused").asBoolean())
+        .extracting(tenant -> tenant.path("name").asText())
+        .containsExactly("a", "c");
+  }
+
+  @Test
+  void anUpdateWithIfUpdatedAtDescribesTheWholeQueue() {
+    post("queues.put", "jobs", "'reference':'shop'," + PAUSED_TENANTS);
+    String read = post("queues.info", "jobs", "").path("updated_at").asText();
+
+    post("queues.update", "jobs", "'if_updated_at':'" + read + "','flow':{'rate':5}");
+
+    JsonNode info = post("queues.info", "jobs", "");
+    assertThat(List.of("dead_queue", "reference", "max_attempts")).noneMatch(info::has);
+    assertThat(info.at("/flow/tenants")).isEmpty();
   }
 
   @Test

@@ -75,7 +75,7 @@ public final class FeatureQueues extends QueueCalls {
     complete("flow", "a1", "b1", "narrow 1", "unique");
     assertThat(lease("flow")).containsExactlyInAnyOrder("a2", "b2", "narrow 2");
 
-    call("queues.update", "flow", ",'flow':{}");
+    call("queues.update", "flow", ",'flow':{'tenants':[{'name':'paused','paused':false}]}");
     assertThat(lease("flow")).containsExactly("paused");
   }
 

@@ -137,7 +137,7 @@ public class PutQueueIT {
 
     assertThat(settings(after))
         .isEqualTo(
-            settings(before).toBuilder().setMaxAttempts(0).setExpireTimeout("168h0m0s").build());
+            settings(before).toBuilder().clearMaxAttempts().setExpireTimeout("168h0m0s").build());
     assertThat(info(api, name)).isEqualTo(after);
   }
 

@@ -129,7 +129,7 @@ class QueuesIT {
   // Update
 
   @Test
-  void anUpdateKeepsOmittedTimeoutsButClearsOtherOmittedFields() {
+  void anUpdateChangesOnlyWhatItNames() {
     TestQueue dead = server.queue();
     TestQueue queue =
         server.queue(info -> info.setDeadQueue(dead.name()).setReference("r").setMaxAttempts(7));
@@ -137,6 +137,8 @@ class QueuesIT {
 
     QueueInfo.Builder nothing = QueueInfo.newBuilder().setQueueName(queue.name());
     api.ok(Call.QUEUES_UPDATE, nothing);
+    QueueInfo kept = queue.info();
+    api.ok(Call.QUEUES_UPDATE, nothing.clone().setDeadQueue("").setReference("").setMaxAttempts(0));
     QueueInfo cleared = queue.info();
     api.ok(
         Call.QUEUES_UPDATE,
@@ -151,6 +153,8 @@ class QueuesIT {
             .setCreatedAt(Times.ZERO));
     QueueInfo changed = queue.info();
 
+    assertThat(kept.toBuilder().clearUpdatedAt().build())
+        .isEqualTo(before.toBuilder().clearUpdatedAt().build());
     assertThat(cleared.toBuilder().clearUpdatedAt().build())
         .isEqualTo(
             before.toBuilder()
