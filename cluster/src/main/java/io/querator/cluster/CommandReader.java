@@ -7,7 +7,7 @@ import org.jspecify.annotations.Nullable;
 
 /// Decodes the commands of a Raft log in their order. Not thread-safe.
 ///
-/// A log of 0.6.0 can hold 100,000 ticks that differ only in their elapsed time, and a node replays
+/// A stored log can hold 100,000 ticks that differ only in their elapsed time, and a node replays
 /// them before its JVM is warm. Such a tick shares the heartbeats of the one before it.
 public final class CommandReader {
   /// A tick's elapsed time follows the format version, the kind and the controller's id.

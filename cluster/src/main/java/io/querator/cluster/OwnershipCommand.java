@@ -69,8 +69,7 @@ public sealed interface OwnershipCommand {
     }
   }
 
-  /// Exchanges the owners of two partitions. Versions before 0.7.0 skip this command, so every seed
-  /// node must know it.
+  /// Exchanges the owners of two partitions.
   ///
   /// @param changedAt the [OwnershipView#changedAt] on which the decision is based. The command is
   ///   ignored if the table has changed since

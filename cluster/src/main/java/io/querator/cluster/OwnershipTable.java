@@ -461,8 +461,7 @@ public final class OwnershipTable {
   }
 
   /// Whether the passing of time can only expire membership leases. The length of a tick then
-  /// affects no decision, so seed nodes of older versions, which cap every tick at
-  /// [#ELAPSED_MAX_MILLIS], make the same decisions.
+  /// affects no other decision.
   public boolean isAtRest() {
     return generation > 0
         && serving == partitions.size()

@@ -19,7 +19,7 @@ import org.jspecify.annotations.Nullable;
 /// @param partitions sorted by key
 /// @param moves how many partitions have been handed over between live nodes
 /// @param failovers the most recent failovers, oldest first
-/// @param failures of the nodes that have failed lately. Leaders before 0.8.0 send none
+/// @param failures of the nodes that have failed lately
 public record OwnershipView(
     long generation,
     long index,

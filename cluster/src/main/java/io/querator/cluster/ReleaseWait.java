@@ -9,9 +9,9 @@ import java.util.function.Predicate;
 /// Gives a live owner more time than [OwnershipTable#RELEASE_MAX_MILLIS] to release a partition. It
 /// may be waiting for the outcome of a commit, which it could no longer find out after a takeover.
 ///
-/// The extra time is not a rule of the table, because seed nodes of older versions must make the
-/// same decisions. Instead, the leader's ticks stop advancing the table's clock. They advance it
-/// again when a node has failed, so that the table can react and can time the failover.
+/// The extra time is not a rule of the table, because a stored log must lead to the same decisions
+/// when it is replayed. Instead, the leader's ticks stop advancing the table's clock. They advance
+/// it again when a node has failed, so that the table can react and can time the failover.
 ///
 /// Owned by the [Controller].
 final class ReleaseWait {

@@ -12,7 +12,6 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
 import java.util.UUID;
 import org.jspecify.annotations.Nullable;
 
@@ -50,7 +49,6 @@ public final class SwapPolicy {
 
   private static final long BACK_OFF_MAX_MILLIS = 3_600_000;
 
-  private final Set<NodeId> seeds;
   private final long forcedMillis;
 
   private final Map<PartitionKey, Long> pinnedUntil = new HashMap<>();
@@ -80,16 +78,14 @@ public final class SwapPolicy {
 
   /// @param forcedMillis if positive, two arbitrary partitions are swapped at this interval,
   ///   whatever the loads are. This is for tests
-  public SwapPolicy(Set<NodeId> seeds, long forcedMillis) {
-    this.seeds = Set.copyOf(seeds);
+  public SwapPolicy(long forcedMillis) {
     this.forcedMillis = forcedMillis;
   }
 
   /// Returns the swap to submit now, if any. Call this after each tick.
   ///
   /// @param settled see [OwnershipTable#isSettled]
-  /// @param loads the latest load of each process. Nodes of 0.6.0, and nodes on which balancing is
-  ///   turned off, have none
+  /// @param loads the latest load of each process. Nodes on which balancing is turned off have none
   public Optional<Step> next(OwnershipView view, boolean settled, Map<UUID, NodeLoad> loads) {
     long now = view.now();
     history.observe(now, loads);
@@ -105,8 +101,7 @@ public final class SwapPolicy {
       return Optional.empty();
     }
     Map<NodeId, NodeLoad> members = loadsOfMembers(view, loads);
-    // An older seed would skip the command, and its table would differ from then on.
-    if (members.size() < view.members().size() || !members.keySet().containsAll(seeds)) {
+    if (members.size() < view.members().size()) {
       planned.clear();
       return Optional.empty();
     }

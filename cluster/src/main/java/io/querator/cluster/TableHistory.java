@@ -56,11 +56,21 @@ public final class TableHistory {
     }
   }
 
-  /// Encodes the answer to a heartbeat in the shortest form that its sender understands.
+  /// Encodes the answer to a heartbeat. A changed table is sent as the changes that the caller
+  /// lacks.
   public byte[] encode(RenewalCall call, Answer answer) {
-    return answer instanceof Answer.Changed(var view) && call.fingerprint().isPresent()
-        ? encodeChanges(call.fingerprint().getAsLong(), view)
-        : answer.encode();
+    return switch (answer) {
+      case Answer.NotLeader(var leader) ->
+          Fields.bytes(
+              RenewalCall.VERSION,
+              out -> {
+                out.writeByte(Answer.NOT_LEADER);
+                Fields.writeOptional(out, leader, Fields::writeNode);
+              });
+      case Answer.Current() ->
+          Fields.bytes(RenewalCall.VERSION, out -> out.writeByte(Answer.CURRENT));
+      case Answer.Changed(var view) -> encodeChanges(call.fingerprint(), view);
+    };
   }
 
   /// Encodes the answer that gives `view` to a node whose partitions have the fingerprint `known`.

@@ -11,7 +11,7 @@ import org.junit.jupiter.api.Test;
 final class CommandReaderTest {
   private static final UUID ID = new UUID(1, 2);
   private static final List<Renewal> RENEWALS =
-      List.of(new Renewal(new NodeId("a"), ID, "a:1", "a:2", true, 9, "0.6.0", 1, List.of()));
+      List.of(new Renewal(new NodeId("a"), ID, "a:1", "a:2", true, 9, "1.0", 1, List.of()));
   private static final Tick TICK = new Tick(ID, 200, 3_000, RENEWALS);
 
   @Test

@@ -59,7 +59,7 @@ final class LoadSimulation {
   double databaseSpeed = 1;
 
   private final OwnershipTable table = new OwnershipTable();
-  private final SwapPolicy policy = new SwapPolicy(Set.of(A, B, C), 0);
+  private final SwapPolicy policy = new SwapPolicy(0);
   private final SortedMap<NodeId, Node> nodes = new TreeMap<>();
   private final Map<UUID, NodeLoad> loads = new HashMap<>();
   private long index;

@@ -23,7 +23,7 @@ import org.junit.jupiter.api.Test;
 /// Seeds of different versions apply the same Raft log, so they must compute the same table.
 @Tag("slow")
 class ReleasedDecisionsTest {
-  /// What [#replay] returns with the classes of each of the versions 0.1.0 to 0.6.0.
+  /// What [#replay] returns with the classes of every release.
   private static final long RELEASED = -5_398_128_369_274_669_674L;
 
   private static final int NODES = 8;

@@ -40,8 +40,8 @@ class RestTest {
 
   private final OwnershipTable table = new OwnershipTable();
 
-  /// The table of a seed node whose older version does not support the long ticks of a rest.
-  private final OwnershipTable older = new OwnershipTable();
+  /// Gets every tick shortened to the usual limit, which must change no decision.
+  private final OwnershipTable restless = new OwnershipTable();
 
   private Controller controller = new Controller(new UUID(0, 1), LEASE, 0);
   private final List<NodeId> nodes = new ArrayList<>(List.of(A, B, C));
@@ -100,9 +100,8 @@ class RestTest {
     assertThat(table.view().failovers()).extracting(Failover::node).containsExactly(C);
   }
 
-  /// During a rest, an older seed node would expire the 60-second lease later than a newer one.
   @Test
-  void decidesAsAnOlderSeedWhileLeasesOfALongerSettingLast() {
+  void doesNotRestWhileLeasesOfALongerSettingLast() {
     lead(60_000);
     pass(1_000);
     lead(LEASE);
@@ -303,8 +302,8 @@ class RestTest {
 
   private void apply(OwnershipCommand command) {
     table.apply(++index, command);
-    older.apply(index, command instanceof Tick tick ? shortened(tick) : command);
-    assertThat(decisions(older)).as("decisions of an older seed").isEqualTo(decisions(table));
+    restless.apply(index, command instanceof Tick tick ? shortened(tick) : command);
+    assertThat(decisions(restless)).as("decisions without long ticks").isEqualTo(decisions(table));
   }
 
   private static Tick shortened(Tick tick) {

@@ -9,7 +9,6 @@ import io.querator.storage.PartitionKey;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
 import java.util.UUID;
 import java.util.function.LongFunction;
 import java.util.stream.LongStream;
@@ -28,8 +27,8 @@ final class SwapPolicyTest {
   }
 
   /// Returns the minutes in which swaps were proposed during two hours.
-  private static List<Long> swaps(Set<NodeId> seeds, NodeLoad ofA, boolean settled) {
-    SwapPolicy policy = new SwapPolicy(seeds, 0);
+  private static List<Long> swaps(NodeLoad ofA, boolean settled) {
+    SwapPolicy policy = new SwapPolicy(0);
     Map<UUID, NodeLoad> loads = Map.of(OF_A, ofA, OF_B, new NodeLoad(1, 0, 0, List.of()));
     List<Long> minutes = new ArrayList<>();
     for (long now = 0; now < 120 * MINUTE; now += 1_000) {
@@ -65,19 +64,19 @@ final class SwapPolicyTest {
 
   @Test
   void waitsForWarmNodesAndDoublesThePauseAfterEachUselessSwap() {
-    assertThat(swaps(Set.of(A), OVERLOADED, true)).containsExactly(1L, 3L, 8L, 16L, 33L, 66L);
+    assertThat(swaps(OVERLOADED, true)).containsExactly(1L, 3L, 8L, 16L, 33L, 66L);
   }
 
   @Test
   void givesUpOnASteadyLoadThatIsCloseToTheThreshold() {
     NodeLoad close = new NodeLoad(1, 0.83, OVERLOADED.busy(), OVERLOADED.partitions());
 
-    assertThat(swaps(Set.of(A), close, true)).containsExactly(1L, 3L, 8L, 16L);
+    assertThat(swaps(close, true)).containsExactly(1L, 3L, 8L, 16L);
   }
 
   @Test
   void swapsAlthoughOtherHandoversNeverStop() {
-    SwapPolicy policy = new SwapPolicy(Set.of(A), 0);
+    SwapPolicy policy = new SwapPolicy(0);
     Map<UUID, NodeLoad> loads = Map.of(OF_A, OVERLOADED, OF_B, new NodeLoad(1, 0, 0, List.of()));
 
     assertThat(
@@ -90,7 +89,7 @@ final class SwapPolicyTest {
 
   /// The nodes are warm after 60 seconds, so a steady load has its first swap then.
   private static long secondOfFirstSwap(LongFunction<NodeLoad> ofA, LongFunction<NodeLoad> ofB) {
-    SwapPolicy policy = new SwapPolicy(Set.of(A), 0);
+    SwapPolicy policy = new SwapPolicy(0);
     return LongStream.range(0, 600)
         .filter(second -> {
           Map<UUID, NodeLoad> loads = Map.of(OF_A, ofA.apply(second), OF_B, ofB.apply(second));
@@ -133,19 +132,14 @@ final class SwapPolicyTest {
   }
 
   @Test
-  void swapsNothingWhileASeedNodeIsMissing() {
-    assertThat(swaps(Set.of(A, B, new NodeId("c")), OVERLOADED, true)).isEmpty();
-  }
-
-  @Test
   void swapsNothingWhileTheTableIsUnsettled() {
-    assertThat(swaps(Set.of(A), OVERLOADED, false)).isEmpty();
+    assertThat(swaps(OVERLOADED, false)).isEmpty();
   }
 
   @Test
   void swapsNothingIfThePartitionsAreNotWhatKeepsTheNodeBusy() {
     NodeLoad compiling = new NodeLoad(1, 1, 0.002, List.of(busy(0, 0.001), busy(1, 0.001)));
 
-    assertThat(swaps(Set.of(A), compiling, true)).isEmpty();
+    assertThat(swaps(compiling, true)).isEmpty();
   }
 }

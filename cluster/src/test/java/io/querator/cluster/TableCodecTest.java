@@ -10,7 +10,7 @@ import java.util.UUID;
 import org.junit.jupiter.api.Test;
 
 class TableCodecTest {
-  /// A table as nodes of version 0.1.0 store it in snapshots and send it to each other.
+  /// A table as nodes of every release store it in snapshots and send it to each other.
   private static final String WRITTEN =
       """
       514f574e01000001c7cea67604

@@ -8,9 +8,8 @@ import io.querator.cluster.OwnershipList.Change;
 import io.querator.cluster.RenewalCall.Answer;
 import io.querator.storage.PartitionKey;
 import io.querator.storage.Seeds;
-import java.io.DataInputStream;
-import java.io.IOException;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.SortedMap;
@@ -146,13 +145,10 @@ class TableHistoryTest {
   }
 
   @Test
-  void answersAnOlderNodeWithTheWholeTableInItsFormat() {
-    history.add(table(10));
-    Answer.Changed answer = answer(changed(table(10), 5, 2));
+  void recognizesTheSenderOfAHeartbeatWithoutAFingerprint() {
+    byte[] bytes = CALL.encode();
 
-    byte[] bytes = history.encode(RenewalCall.decode(CALL.encode()), answer);
-
-    assertThat(bytes).startsWith(1, Answer.CHANGED).endsWith(TableCodec.encode(answer.view()));
+    assertThat(RenewalCall.decode(Arrays.copyOf(bytes, bytes.length - Long.BYTES))).isEqualTo(CALL);
   }
 
   @Test
@@ -165,18 +161,6 @@ class TableHistoryTest {
 
     assertThat(call.encode()).startsWith(plain.encode());
     assertThat(RenewalCall.decode(call.encode())).isEqualTo(call);
-  }
-
-  @Test
-  void anOlderLeaderUnderstandsTheCallAndItsAnswerIsUnderstood() throws IOException {
-    OwnershipList known = table(10);
-
-    // Versions 0.1.0 and 0.2.0 read these fields, and ignore any bytes that follow.
-    try (DataInputStream in = Fields.open(1, CALL.knowing(known).encode())) {
-      assertThat(new RenewalCall(CommandCodec.readRenewal(in), in.readLong(), in.readLong()))
-          .isEqualTo(CALL);
-    }
-    assertThat(Answer.decode(answer(table(3)).encode(), known)).isEqualTo(answer(table(3)));
   }
 
   @Test

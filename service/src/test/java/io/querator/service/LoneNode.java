@@ -9,6 +9,7 @@ import io.querator.cluster.OwnershipCommand.Tick;
 import io.querator.cluster.OwnershipTable;
 import io.querator.cluster.RenewalCall;
 import io.querator.cluster.RenewalCall.Answer;
+import io.querator.cluster.TableHistory;
 import io.querator.cluster.atomix.RaftSettings;
 import io.querator.cluster.member.ClusterMember;
 import io.querator.cluster.member.MemberSettings;
@@ -79,7 +80,10 @@ public final class LoneNode {
     ClusterMember member =
         new ClusterMember(
             settings,
-            (_, _, message, _) -> leader.answer(RenewalCall.decode(message)).encode(),
+            (_, _, message, _) -> {
+              RenewalCall call = RenewalCall.decode(message);
+              return new TableHistory().encode(call, leader.answer(call));
+            },
             leader.host);
     member.join();
     return member;

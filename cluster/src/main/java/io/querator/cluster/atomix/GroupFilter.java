@@ -101,7 +101,7 @@ final class GroupFilter implements PeerLink {
       adopt(inputs.logIds().getAsLong());
     }
     Marked answer = GroupMark.split(link.call(to, subject, own().appendTo(message), timeout));
-    boolean isForeign = answer.mark() != null && !admits(to, answer.mark());
+    boolean isForeign = !admits(to, answer.mark());
     // While this seed yields, it calls only to learn the mark, so no answer counts.
     if (isForeign || yields || answer.message().length == 0) {
       throw refused(to + " takes no part in this Raft group");
@@ -118,7 +118,7 @@ final class GroupFilter implements PeerLink {
       NodeId from, String subject, byte[] bytes, Function<byte[], CompletableFuture<byte[]>> raft) {
     Marked request = GroupMark.split(bytes);
     GroupMark mark = request.mark();
-    if (mark != null && (!admits(from, mark) || (isOfElection(subject) && hasOtherLeader()))) {
+    if (!admits(from, mark) || (isOfElection(subject) && hasOtherLeader())) {
       return CompletableFuture.completedFuture(own().appendTo(REFUSAL));
     }
     if (isOfElection(subject)) {
@@ -126,12 +126,11 @@ final class GroupFilter implements PeerLink {
     }
     if (isOfLeader(subject)) {
       followedAt = now();
-      if (mark != null && log == GroupMark.NO_LOG) {
+      if (log == GroupMark.NO_LOG) {
         adopt(mark.log());
       }
     }
-    CompletableFuture<byte[]> answer = raft.apply(request.message());
-    return mark == null ? answer : answer.thenApply(message -> own().appendTo(message));
+    return raft.apply(request.message()).thenApply(message -> own().appendTo(message));
   }
 
   private static boolean isOfElection(String subject) {

@@ -1,28 +1,25 @@
 package io.querator.cluster.atomix;
 
+import io.querator.cluster.link.PeerException;
 import java.nio.ByteBuffer;
 import java.util.Arrays;
-import org.jspecify.annotations.Nullable;
 
-/// Says which Raft group the sender of a message belongs to. It follows Atomix's own bytes, where
-/// versions up to 0.6.0 ignore it.
+/// Says which Raft group the sender of a message belongs to. It follows Atomix's own bytes.
 ///
 /// @param seeds identifies the names of the sender's seed nodes. Of two groups with a leader, the
 ///   one with the lower value prevails
 /// @param log the random id of the sender's log, or [#NO_LOG]
 /// @param led whether the sender's group has a leader
 record GroupMark(long seeds, long log, boolean led) {
-  /// The id of a log that no leader of 0.7.0 or newer has written to.
+  /// The id of a log that no leader has named yet.
   static final long NO_LOG = 0;
 
   private static final long MAGIC = 0x9A1F_6C3E_D274_B805L;
   private static final int BYTES = 3 * Long.BYTES + 1;
 
   /// A received message.
-  ///
-  /// @param mark null if the sender's version is 0.6.0 or older
   @SuppressWarnings("ArrayRecordComponent") // It is never compared, and the bytes can be large.
-  record Marked(byte[] message, @Nullable GroupMark mark) {}
+  record Marked(byte[] message, GroupMark mark) {}
 
   byte[] appendTo(byte[] message) {
     return ByteBuffer.allocate(message.length + BYTES)
@@ -34,11 +31,13 @@ record GroupMark(long seeds, long log, boolean led) {
         .array();
   }
 
+  /// @throws PeerException if the bytes do not end with a mark
   static Marked split(byte[] bytes) {
     ByteBuffer in = ByteBuffer.wrap(bytes);
     int length = bytes.length - BYTES;
     if (length < 0 || in.getLong(bytes.length - Long.BYTES) != MAGIC) {
-      return new Marked(bytes, null);
+      throw new PeerException(
+          PeerException.Kind.NOT_EXECUTED, "a Raft message does not name its group", null);
     }
     in.position(length);
     GroupMark mark = new GroupMark(in.getLong(), in.getLong(), in.get() == 1);

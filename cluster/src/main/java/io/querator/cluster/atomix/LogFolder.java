@@ -105,7 +105,7 @@ record LogFolder(Path path, int fileBytes) implements LogStore {
       Files.delete(file);
     } else if (Files.size(file) == fileBytes) {
       // Atomix reads the rest of a file again for every entry that is closer to its end than the
-      // largest entry. Versions up to 0.6.0 filled their files, so a hole is appended.
+      // largest entry. A stored file may be filled to its end, so a hole is appended.
       try (RandomAccessFile opened = new RandomAccessFile(file.toFile(), "rw")) {
         opened.setLength((long) fileBytes + entryBytes());
       }
@@ -127,7 +127,7 @@ record LogFolder(Path path, int fileBytes) implements LogStore {
     }
   }
 
-  static Set<NodeId> names(Collection<RaftMember> voters) {
+  private static Set<NodeId> names(Collection<RaftMember> voters) {
     return voters.stream().map(one -> new NodeId(one.memberId().id())).collect(Collectors.toSet());
   }
 

@@ -18,7 +18,6 @@ import io.querator.cluster.OwnershipCommand;
 import io.querator.cluster.OwnershipTable;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
-import java.util.function.ObjLongConsumer;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -37,7 +36,6 @@ final class OwnershipService extends AbstractPrimitiveService<Object> {
   private static final Logger log = LoggerFactory.getLogger(OwnershipService.class);
 
   private final Consumer<OwnershipTable> follower;
-  private final ObjLongConsumer<OwnershipCommand> before;
   private final CommandReader commands = new CommandReader();
   private OwnershipTable table = new OwnershipTable();
   private long viewedAt = System.nanoTime() - REPLAY_VIEW_NANOS;
@@ -45,7 +43,6 @@ final class OwnershipService extends AbstractPrimitiveService<Object> {
   private OwnershipService(Type type) {
     super(type);
     follower = type.follower();
-    before = type.before();
   }
 
   @Override
@@ -65,7 +62,6 @@ final class OwnershipService extends AbstractPrimitiveService<Object> {
           .log("ignoring a Raft log entry that this version cannot decode");
       return NOTHING;
     }
-    before.accept(command, commit.index());
     table.apply(commit.index(), command);
     if (isDue(commit)) {
       viewedAt = System.nanoTime();
@@ -98,8 +94,7 @@ final class OwnershipService extends AbstractPrimitiveService<Object> {
   /// Identifies the service to Atomix.
   ///
   /// @param follower may read the table during the call, but must not keep a reference to it
-  /// @param before is called with each command and its log index, before the table changes
-  record Type(Consumer<OwnershipTable> follower, ObjLongConsumer<OwnershipCommand> before)
+  record Type(Consumer<OwnershipTable> follower)
       implements PrimitiveType<PrimitiveBuilder, PrimitiveConfig, SyncPrimitive> {
     @Override
     public String name() {

@@ -31,7 +31,6 @@ import java.time.Duration;
 import java.util.Collection;
 import java.util.List;
 import java.util.Optional;
-import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.ExecutorService;
@@ -82,7 +81,6 @@ final class RaftReplica implements ReplicaSupervisor.Replica {
   private final RaftServer server;
   private final RaftContext context;
   private final LogReaders readers;
-  private final SwapSnapshots snapshots;
 
   /// Opens and closes sessions one at a time, because Raft's own threads must not block.
   private final ExecutorService sessions =
@@ -140,15 +138,10 @@ final class RaftReplica implements ReplicaSupervisor.Replica {
     Polls polls = new Polls(settings.electionTimeout(), host.mayLead(), System::nanoTime);
     messages = new RaftMessages(settings.node(), host.link());
     appends = new Appends(NAME, messages, polls, this::term, this::sendAllAgain, this::answered);
-    type = new OwnershipService.Type(host.follower(), this::before);
+    type = new OwnershipService.Type(host.follower());
     server = server();
     context = ((RaftClusterContext) server.cluster()).getContext();
     readers = new LogReaders(context.getLog());
-    snapshots = new SwapSnapshots(context, folder.path());
-  }
-
-  private void before(OwnershipCommand command, long index) {
-    snapshots.before(command, index);
   }
 
   @Override
@@ -377,8 +370,7 @@ final class RaftReplica implements ReplicaSupervisor.Replica {
 
   @Override
   public Status status() {
-    Set<NodeId> voters = LogFolder.names(server.cluster().getMembers());
-    return new Status(isRaftLeader(), isStuck(), context.getLastApplied(), voters);
+    return new Status(isRaftLeader(), isStuck(), context.getLastApplied());
   }
 
   private boolean isStuck() {

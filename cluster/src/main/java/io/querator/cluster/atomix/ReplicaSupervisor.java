@@ -64,7 +64,7 @@ final class ReplicaSupervisor<R extends ReplicaSupervisor.Replica> {
 
   /// @param stuck whether the replica has had work since the previous status, and has done none
   /// @param applied the index of the last applied entry
-  record Status(boolean leads, boolean stuck, long applied, Set<NodeId> voters) {}
+  record Status(boolean leads, boolean stuck, long applied) {}
 
   private final Set<NodeId> seeds;
   private final LogStore folder;
@@ -163,8 +163,7 @@ final class ReplicaSupervisor<R extends ReplicaSupervisor.Replica> {
           switch (group) {
             case REPLACED -> "the other seed nodes have begun another log";
             case BLOCKING -> "this node must not lead, and the other seed nodes need its vote";
-            // A leader of 0.6.0 can have replaced the voters since the start.
-            case LED, ELECTING -> otherVoters(status.voters());
+            case LED, ELECTING -> null;
           };
     }
     if (isStuck(status) || setAsideBecause != null || folder.isFull()) {

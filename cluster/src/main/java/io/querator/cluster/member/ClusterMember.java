@@ -11,7 +11,6 @@ import io.querator.cluster.OwnershipCommand.Leave;
 import io.querator.cluster.OwnershipList;
 import io.querator.cluster.OwnershipTable;
 import io.querator.cluster.OwnershipView;
-import io.querator.cluster.Release;
 import io.querator.cluster.Renewal.Report;
 import io.querator.cluster.RenewalCall;
 import io.querator.cluster.RenewalCall.Answer;
@@ -51,16 +50,15 @@ import org.slf4j.LoggerFactory;
 public final class ClusterMember implements AutoCloseable {
   private static final String RENEW = "cluster/renew";
 
-  /// Like [#RENEW], from a process that a table has listed before. Since 0.8.0. This is not a field
-  /// of [RenewalCall], because 0.7.0 would read it as the optional load.
+  /// Like [#RENEW], from a process that a table has listed before.
   private static final String RENEW_ADMITTED = "cluster/renew-admitted";
 
-  /// Like [#RENEW], but it only asks for the table. Since 0.7.0.
+  /// Like [#RENEW], but it only asks for the table.
   private static final String WATCH = "cluster/watch";
 
   private static final String COMMAND = "cluster/command";
 
-  /// Asks the leader to drain the sender. The message is its incarnation. Since 0.8.0.
+  /// Asks the leader to drain the sender. The message is its incarnation.
   private static final String STOPPING = "cluster/stopping";
 
   private static final String PING = "cluster/ping";
@@ -365,7 +363,8 @@ public final class ClusterMember implements AutoCloseable {
     if (to.equals(settings.node())) {
       return withdrawn ? watch(call) : hear(call, wasAdmitted);
     }
-    Answer answer = withdrawn ? send(to, WATCH, call, timeout) : sendHeartbeat(to, call, timeout);
+    String heartbeat = wasAdmitted ? RENEW_ADMITTED : RENEW;
+    Answer answer = send(to, withdrawn ? WATCH : heartbeat, call, timeout);
     // While the seed list changes, only the table may have the leader's address.
     return answer instanceof Answer.NotLeader(NodeId leader)
             && leader != null
@@ -373,25 +372,6 @@ public final class ClusterMember implements AutoCloseable {
             && call.generation() == 0
         ? send(to, WATCH, call, timeout)
         : answer;
-  }
-
-  private Answer sendHeartbeat(NodeId to, RenewalCall call, Duration timeout) {
-    boolean isOlderVersion =
-        view()
-            .member(to)
-            .filter(one -> !Release.V0_8.isSupportedAt(one.featureLevel()))
-            .isPresent();
-    if (wasAdmitted && !isOlderVersion) {
-      try {
-        return send(to, RENEW_ADMITTED, call, timeout);
-      } catch (PeerException e) {
-        // The table does not show a downgrade until the node has been admitted again.
-        if (e.kind() != Kind.NOT_UNDERSTOOD) {
-          throw e;
-        }
-      }
-    }
-    return send(to, RENEW, call, timeout);
   }
 
   private Answer send(NodeId to, String subject, RenewalCall call, Duration timeout) {
@@ -441,24 +421,14 @@ public final class ClusterMember implements AutoCloseable {
   ///
   /// @return whether a leader accepted the request, which does not prove that it was committed
   public boolean drainSelf() {
-    return drainProcess(settings.incarnation()) || offerToLeader(this::askToDrainSelf);
+    byte[] message = settings.incarnation().toString().getBytes(UTF_8);
+    return drainProcess(settings.incarnation())
+        || offerToLeader(seed -> accepts(seed, STOPPING, message));
   }
 
   private boolean drainProcess(UUID incarnation) {
     Leadership leading = leadership;
     return leading != null && leading.drainProcess(incarnation);
-  }
-
-  private boolean askToDrainSelf(NodeId seed) {
-    try {
-      return accepts(seed, STOPPING, settings.incarnation().toString().getBytes(UTF_8));
-    } catch (PeerException e) {
-      if (e.kind() != Kind.NOT_UNDERSTOOD) {
-        throw e;
-      }
-      // A leader before 0.8.0 drains whichever process has this name.
-      return isAdmitted() && accepts(seed, COMMAND, CommandCodec.encode(new Drain(node(), true)));
-    }
   }
 
   /// Announces that this process is shutting down gracefully.

@@ -89,7 +89,7 @@ final class Leadership implements AutoCloseable {
   private final Map<UUID, NodeLoad> loads = new ConcurrentHashMap<>();
 
   /// Replaced for each term. Owned by the control thread.
-  private SwapPolicy swapPolicy = new SwapPolicy(Set.of(), 0);
+  private SwapPolicy swapPolicy = new SwapPolicy(0);
 
   /// The swap whose outcome the next tick will show. Owned by the control thread.
   private @Nullable Step submitted;
@@ -327,7 +327,7 @@ final class Leadership implements AutoCloseable {
     try {
       controller = new Controller(id, settings.lease().toMillis(), System.nanoTime());
       controller.expect(settings.seeds());
-      swapPolicy = new SwapPolicy(settings.seeds(), FORCED_SWAP_MILLIS);
+      swapPolicy = new SwapPolicy(FORCED_SWAP_MILLIS);
     } finally {
       lock.unlock();
     }

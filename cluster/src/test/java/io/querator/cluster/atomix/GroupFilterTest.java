@@ -4,9 +4,11 @@ import static io.querator.cluster.atomix.ScriptedSeed.APPEND;
 import static io.querator.cluster.atomix.ScriptedSeed.POLL;
 import static io.querator.cluster.atomix.ScriptedSeed.VOTE;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.querator.cluster.NodeId;
 import io.querator.cluster.atomix.GroupFilter.State;
+import io.querator.cluster.link.PeerException;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.Map;
@@ -150,10 +152,11 @@ final class GroupFilterTest {
   }
 
   @Test
-  void answersAVersionThatSendsNoMarkWithoutOne() {
-    byte[] answer = a.withLog(1).answer(new NodeId("b"), APPEND, new byte[] {7});
+  void refusesAMessageWithoutAMark() {
+    assertThatThrownBy(() -> a.answer(new NodeId("b"), APPEND, new byte[] {7}))
+        .isInstanceOf(PeerException.class);
 
-    assertThat(answer).containsExactly(7);
-    assertThat(a.filter.state()).isEqualTo(State.LED);
+    assertThat(a.received).isZero();
+    assertThat(a.filter.state()).isEqualTo(State.ELECTING);
   }
 }

@@ -36,7 +36,6 @@ final class ReplicaSupervisorTest {
   // The tests set these fields to control the fake replicas.
   private boolean stuck;
   private long applied = 10;
-  private Set<NodeId> voters = SEEDS;
   private CompletableFuture<Boolean> filesClosed = completedFuture(true);
   private @Nullable RuntimeException openError;
 
@@ -56,7 +55,7 @@ final class ReplicaSupervisorTest {
 
       @Override
       public Status status() {
-        return new Status(seed.leads, stuck, applied, voters);
+        return new Status(seed.leads, stuck, applied);
       }
 
       @Override
@@ -160,13 +159,13 @@ final class ReplicaSupervisorTest {
   }
 
   @ParameterizedTest
-  @ValueSource(strings = {"replaced", "blocking", "other voters"})
+  @ValueSource(strings = {"replaced", "blocking"})
   void setsALogAsideThatKeepsAnElectionFromSucceeding(String obstacle) {
     var supervisor = started();
-    switch (obstacle) {
-      case "replaced" -> other.withLog(2);
-      case "blocking" -> seed.mayLead = false;
-      default -> voters = nodes("a");
+    if (obstacle.equals("replaced")) {
+      other.withLog(2);
+    } else {
+      seed.mayLead = false;
     }
     other.sends(ScriptedSeed.POLL, seed);
 

@@ -210,7 +210,7 @@ final class SimulatedSeed {
 
     @Override
     public Status status() {
-      return new Status(leads, stuck, log.lastEntryTerm, voters);
+      return new Status(leads, stuck, log.lastEntryTerm);
     }
 
     @Override

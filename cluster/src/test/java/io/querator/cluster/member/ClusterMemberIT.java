@@ -75,12 +75,6 @@ class ClusterMemberIT {
   /// The sender and the receiver of each ping, answered or not.
   private final Set<List<NodeId>> pings = ConcurrentHashMap.newKeySet();
 
-  /// The subjects that no member understands, as in an older version.
-  private final Set<String> unknownSubjects = ConcurrentHashMap.newKeySet();
-
-  /// The feature level of the members that start from now on.
-  private int featureLevel = 1;
-
   /// When a tick was last sent to a seed.
   private volatile long renewalsWrittenAt;
 
@@ -231,7 +225,7 @@ class ClusterMemberIT {
                 MemberSettings.LEASE,
                 RaftSettings.ELECTION_TIMEOUT,
                 true,
-                featureLevel,
+                Release.CURRENT.featureLevel(),
                 "1.0"),
             link,
             host);
@@ -250,14 +244,11 @@ class ClusterMemberIT {
       if (member == null || !members.containsKey(from)) {
         throw new PeerException(Kind.REFUSED, to + " is not there", null);
       }
-      if (unknownSubjects.contains(subject)) {
-        throw new PeerException(Kind.NOT_UNDERSTOOD, subject + " is too new", null);
-      }
       if (subject.endsWith("append") && new String(message, ISO_8859_1).contains(PEER)) {
         renewalsWrittenAt = System.nanoTime();
       }
       byte[] answer = member.answer(from, subject, message);
-      if (subject.equals("cluster/renew")) {
+      if (subject.startsWith("cluster/renew")) {
         answerKinds.add((int) answer[1]);
       }
       return answer;
@@ -441,7 +432,7 @@ class ClusterMemberIT {
     start(fourth);
     awaitServedBy(Set.of(new NodeId("a"), new NodeId("b"), new NodeId("c"), fourth));
 
-    assertThat(answerKinds).contains(Answer.DELTA).doesNotContain(Answer.CHANGED);
+    assertThat(answerKinds).contains(Answer.DELTA);
 
     assertThat(Objects.requireNonNull(members.get(fourth)).drain(fourth, true)).isTrue();
     awaitServedBy(SEEDS);
@@ -480,8 +471,6 @@ class ClusterMemberIT {
   @Test
   @Tag("long")
   void aLeaderThatNeverSawAReplacedProcessIgnoresItToo() throws IOException {
-    featureLevel = Release.CURRENT.featureLevel();
-    restartWithoutLogs();
     NodeId fourth = new NodeId("d");
     AtomicBoolean cutOff = new AtomicBoolean();
     start(
@@ -512,29 +501,6 @@ class ClusterMemberIT {
               () -> members.values().stream().anyMatch(one -> !one.replacedProcesses().isEmpty()));
       assertThat(old.isReplaced()).isTrue();
     }
-  }
-
-  @Test
-  @Tag("long")
-  void membersKeepSendingHeartbeatsToALeaderThatWasDowngraded() throws IOException {
-    featureLevel = Release.CURRENT.featureLevel();
-    unknownSubjects.add("cluster/renew-admitted");
-
-    restartWithoutLogs();
-
-    await()
-        .atMost(PATIENCE)
-        .during(MemberSettings.LEASE.multipliedBy(2))
-        .until(() -> members.values().stream().allMatch(one -> one.leader().isPresent()));
-  }
-
-  @Test
-  void aStoppingProcessSendsTheCommandToAnOlderLeader() {
-    unknownSubjects.add("cluster/stopping");
-    NodeId fourth = new NodeId("d");
-    start(fourth);
-
-    awaitDrained(Objects.requireNonNull(members.get(fourth)));
   }
 
   private static void awaitDrained(ClusterMember member) {

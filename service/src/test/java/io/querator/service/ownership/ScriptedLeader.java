@@ -15,6 +15,7 @@ import io.querator.cluster.Renewal;
 import io.querator.cluster.Renewal.Report;
 import io.querator.cluster.RenewalCall;
 import io.querator.cluster.RenewalCall.Answer;
+import io.querator.cluster.TableHistory;
 import io.querator.cluster.atomix.RaftSettings;
 import io.querator.cluster.member.ClusterMember;
 import io.querator.cluster.member.MemberSettings;
@@ -78,15 +79,17 @@ final class ScriptedLeader {
   }
 
   private byte[] answer(byte[] message) {
+    RenewalCall call = RenewalCall.decode(message);
+    return new TableHistory().encode(call, answer(call));
+  }
+
+  private Answer answer(RenewalCall call) {
     try {
-      OwnershipView view =
-          leads()
-              ? take(RenewalCall.decode(message))
-              : told.poll(WITHHELD_NANOS, TimeUnit.NANOSECONDS);
-      return (view == null ? new Answer.Current() : new Answer.Changed(view)).encode();
+      OwnershipView view = leads() ? take(call) : told.poll(WITHHELD_NANOS, TimeUnit.NANOSECONDS);
+      return view == null ? new Answer.Current() : new Answer.Changed(view);
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
-      return new Answer.Current().encode();
+      return new Answer.Current();
     }
   }
 
