@@ -222,8 +222,7 @@ final class AddressCheck {
           request.getSeed().isEmpty() && Objects.equals(calledBefore, calledAt.get(seed));
       return Optional.of(new Answer(seed, "", elsewhere ? result.getAddress() : ""));
     } catch (PeerException e) {
-      boolean isOlder = e.kind() == PeerException.Kind.NOT_UNDERSTOOD;
-      return isOlder ? Optional.of(new Answer(seed, "", "")) : Optional.empty();
+      return Optional.empty();
     } catch (InvalidProtocolBufferException e) {
       throw new IllegalStateException("a malformed answer from " + seed, e);
     }

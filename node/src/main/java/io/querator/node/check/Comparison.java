@@ -36,7 +36,7 @@ record Comparison(Set<NodeId> seeds, Map<NodeId, MarkerReport> reports) {
     if (votes(Kind.DIFFERENT) > 0) {
       return isMajority(votes(Kind.SAME)) ? Verdict.CONFIRMED : Verdict.DISPUTED;
     }
-    // Abstentions count here, so that the first node with a new version or storage can start.
+    // Abstentions count here, so that the first node with a new storage can start.
     return isMajority(votes(Kind.SAME) + votes(Kind.ABSTAINS))
         ? Verdict.CONFIRMED
         : Verdict.UNDECIDED;

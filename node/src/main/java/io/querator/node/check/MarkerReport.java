@@ -14,7 +14,7 @@ record MarkerReport(Kind kind, long confirmedMillis) {
     LAST_MARKER_FOUND,
     /// The node has lost its database, and this node's database lacks its last confirmed marker.
     LAST_MARKER_MISSING,
-    /// The node runs an older version, or does not have the storage.
+    /// The node does not have the storage.
     ABSTAINS,
     /// The node or its database did not answer, or the answer proves nothing.
     UNKNOWN,

@@ -163,8 +163,7 @@ final class Witnesses {
       return new MarkerReport(
           switch (e.kind()) {
             case REFUSED -> Kind.DOWN;
-            case NOT_UNDERSTOOD -> Kind.ABSTAINS;
-            case NOT_EXECUTED, UNKNOWN -> Kind.UNKNOWN;
+            case NOT_EXECUTED, NOT_UNDERSTOOD, UNKNOWN -> Kind.UNKNOWN;
           });
     } catch (InvalidProtocolBufferException e) {
       throw new IllegalStateException("a malformed answer from " + other, e);

@@ -9,8 +9,7 @@ import java.util.Base64;
 import java.util.Optional;
 
 /// The header that names the original caller of a forwarded call for the owner's audit log, as
-/// `<caller> <mac>`. It grants no rights. It is signed separately from the [Signature], so that
-/// older nodes can ignore it.
+/// `<caller> <mac>`. It grants no rights. It is signed separately from the [Signature].
 final class CallerHeader {
   static final String NAME = "Querator-Caller";
 

@@ -9,7 +9,6 @@ import io.querator.api.quota.QuotaUse;
 import io.querator.cluster.Member;
 import io.querator.cluster.NodeId;
 import io.querator.cluster.OwnershipView;
-import io.querator.cluster.Release;
 import io.querator.cluster.link.PeerException;
 import io.querator.cluster.link.PeerLink;
 import io.querator.node.peer.Interests.Waiting;
@@ -117,7 +116,7 @@ public final class QueuePeers implements Peers, AutoCloseable {
       Function<String, @Nullable ServedQueue> queues,
       Learner learner) {
     this.own = requireNonNull(own, "own");
-    this.link = new QueueLink(requireNonNull(link, "link"), this::level);
+    this.link = new QueueLink(requireNonNull(link, "link"));
     this.pool = pool;
     this.queues = queues;
     this.clock = requireNonNull(clock, "clock");
@@ -125,10 +124,6 @@ public final class QueuePeers implements Peers, AutoCloseable {
     waitingCalls = new WaitingCallMessages(this.link, clock);
     announcements = new Announcements(this.link, this::others, this::waitFor, clock);
     interests = new Interests((owner, waiting) -> tell(owner, waiting, learner), queues);
-  }
-
-  private int level(NodeId node) {
-    return view.get().member(node).map(Member::featureLevel).orElse(0);
   }
 
   private MemberWait waitFor(NodeId other) {
@@ -160,10 +155,9 @@ public final class QueuePeers implements Peers, AutoCloseable {
     return announcements.send(queue);
   }
 
-  /// Returns the other nodes whose version supports access data.
+  /// Returns the other nodes, which are notified of changes to the access data.
   public List<OtherNode> accessNodes() {
     return others().stream()
-        .filter(node -> Release.V0_2.isSupportedAt(level(node)))
         .map(node -> (OtherNode) (changes, timeout) -> tellAccess(node, changes, timeout))
         .toList();
   }
@@ -358,7 +352,7 @@ public final class QueuePeers implements Peers, AutoCloseable {
     Wire.LocateJobs message = JobCodec.message(slot, query, deadline - Micros.of(clock.instant()));
     RemoteCommands.Outgoing<?> request =
         new RemoteCommands.Outgoing<>(
-            Release.V0_4, QueueSubject.LOCATE_JOBS, message, answer -> JobCodec.jobs(slot, answer));
+            QueueSubject.LOCATE_JOBS, message, answer -> JobCodec.jobs(slot, answer));
     @SuppressWarnings("unchecked") // That is what JobCodec.jobs returns.
     Outcome<Map<ItemId, Job>> outcome = (Outcome<Map<ItemId, Job>>) send(owner, request, deadline);
     return movedIfStopping(outcome);
@@ -374,9 +368,6 @@ public final class QueuePeers implements Peers, AutoCloseable {
 
   private <Q extends Message> Outcome<?> send(
       NodeId owner, RemoteCommands.Outgoing<Q> command, long deadline) {
-    if (command.since() != Release.V0_1 && !command.since().isSupportedAt(level(owner))) {
-      return new NotExecuted<>(Reason.MOVED);
-    }
     try {
       return QueueCodec.outcome(
           link.ask(owner, command.subject(), command.message(), patience(deadline)),
@@ -395,9 +386,6 @@ public final class QueuePeers implements Peers, AutoCloseable {
 
   @Override
   public Optional<List<QueueStats>> stats(NodeId other, String queue) {
-    if (!Release.V0_2.isSupportedAt(level(other))) {
-      return Optional.empty();
-    }
     Wire.StatsRequest message = Wire.StatsRequest.newBuilder().setQueue(queue).build();
     try {
       Wire.StatsAnswer answer = link.ask(other, QueueSubject.STATS, message, STATS_TIMEOUT);
@@ -419,9 +407,6 @@ public final class QueuePeers implements Peers, AutoCloseable {
   }
 
   private Optional<Map<String, QuotaUse>> quotaUses(NodeId other) {
-    if (!Release.V0_2.isSupportedAt(level(other))) {
-      return Optional.empty();
-    }
     Wire.QuotasRequest message = Wire.QuotasRequest.getDefaultInstance();
     try {
       return Optional.of(
@@ -434,9 +419,6 @@ public final class QueuePeers implements Peers, AutoCloseable {
 
   @Override
   public List<LeaseHolder> holders(NodeId other, String queue) {
-    if (!Release.V0_2.isSupportedAt(level(other))) {
-      return List.of();
-    }
     Wire.HoldersRequest message = Wire.HoldersRequest.newBuilder().setQueue(queue).build();
     try {
       List<Wire.Holder> holders =
@@ -470,9 +452,6 @@ public final class QueuePeers implements Peers, AutoCloseable {
 
   @Override
   public QueueActivity activity(NodeId other, String queue, WorkHistory.Reach reach) {
-    if (!Release.V0_2.isSupportedAt(level(other))) {
-      return QueueActivity.NONE;
-    }
     try {
       return ActivityCodec.activity(
           link.ask(
@@ -485,9 +464,6 @@ public final class QueuePeers implements Peers, AutoCloseable {
 
   @Override
   public NodeReport report(NodeId other) {
-    if (!Release.V0_5.isSupportedAt(level(other))) {
-      return NodeReport.EMPTY;
-    }
     Wire.FindingsRequest message = Wire.FindingsRequest.getDefaultInstance();
     return FindingCodec.report(link.ask(other, QueueSubject.FINDINGS, message, FINDINGS_TIMEOUT));
   }

@@ -188,7 +188,9 @@ record QueueSubject<Q extends Message, A extends Message>(String name, Q request
     return new QueueSubject<>(name, request, Wire.CommandOutcome.getDefaultInstance());
   }
 
-  /// Handles a request, and encodes the response in the same format as the request.
+  /// Handles a request, and encodes the response.
+  ///
+  /// Previous release: a request in the [EarlierForm] is answered in that form.
   ///
   /// @throws IllegalArgumentException if the bytes are not such a request
   byte[] answered(byte[] bytes, Function<Q, A> answering) {

@@ -1,7 +1,6 @@
 package io.querator.node.peer;
 
 import com.google.protobuf.Message;
-import io.querator.cluster.Release;
 import io.querator.node.peer.message.Wire;
 import io.querator.queue.AddCommand;
 import io.querator.queue.Command;
@@ -25,10 +24,8 @@ final class RemoteCommands {
 
   /// A command on the sending node.
   ///
-  /// @param since the first release that knows the command
   /// @param result reads the command's result from the answer, if it was executed
   record Outgoing<Q extends Message>(
-      Release since,
       QueueSubject<Q, Wire.CommandOutcome> subject,
       Q message,
       Function<Wire.CommandOutcome, ?> result) {}
@@ -49,13 +46,9 @@ final class RemoteCommands {
     return switch (command) {
       case AddCommand.Produce produce ->
           new Outgoing<>(
-              Release.V0_2,
-              QueueSubject.BRING,
-              AffinityCodec.message(target, produce),
-              AffinityCodec::produced);
+              QueueSubject.BRING, AffinityCodec.message(target, produce), AffinityCodec::produced);
       case AddCommand.AtAffinityKey<?> keyed ->
           new Outgoing<>(
-              Release.V0_2,
               QueueSubject.BRING,
               AffinityCodec.message(target, keyed),
               AffinityCodec.ifTaken(answer ->
@@ -64,31 +57,24 @@ final class RemoteCommands {
                       : true));
       case AddCommand.FindAffinityKeys find ->
           new Outgoing<>(
-              Release.V0_2,
               QueueSubject.FIND_AFFINITY_KEYS,
               AffinityCodec.message(target, find),
               AffinityCodec.ifTaken(AffinityCodec::presence));
       case ControlCommand.ChangePart(var change) ->
           new Outgoing<>(
-              Release.V0_2,
-              QueueSubject.CHANGE_PART,
-              FlowCodec.message(partition, change),
-              FlowCodec::answer);
+              QueueSubject.CHANGE_PART, FlowCodec.message(partition, change), FlowCodec::answer);
       case TransferCommand.Accept accept ->
           new Outgoing<>(
-              Release.V0_3,
               QueueSubject.ACCEPT,
               TransferCodec.message(partition, accept),
               TransferCodec::decision);
       case TransferCommand.AcceptOutbox accept ->
           new Outgoing<>(
-              Release.V0_3,
               QueueSubject.ACCEPT_OUTBOX,
               TransferCodec.message(target, accept),
               TransferCodec::decision);
       case TransferCommand.IsSettled(var batchTarget) ->
           new Outgoing<>(
-              Release.V0_3,
               QueueSubject.IS_SETTLED,
               Wire.IsSettled.newBuilder()
                   .setPartition(partition)
@@ -97,25 +83,19 @@ final class RemoteCommands {
               Wire.CommandOutcome::getDone);
       case JobCommand.Cancel cancel ->
           new Outgoing<>(
-              Release.V0_4,
-              QueueSubject.CANCEL,
-              CancelCodec.message(partition, cancel),
-              CancelCodec::result);
+              QueueSubject.CANCEL, CancelCodec.message(partition, cancel), CancelCodec::result);
       case JobCommand.CancelParts parts ->
           new Outgoing<>(
-              Release.V0_4,
               QueueSubject.CANCEL_PARTS,
               CancelCodec.message(partition, parts),
               AffinityCodec.ifTaken(answer -> List.copyOf(answer.getPartQueuesList())));
       case GiveBack lease ->
           new Outgoing<>(
-              Release.V0_9,
               QueueSubject.GIVE_BACK,
               QueueCodec.message(target, lease),
               Wire.CommandOutcome::getDone);
       case TransferCommand.LegacyTakeDead(var items) ->
           new Outgoing<>(
-              Release.V0_1,
               QueueSubject.TAKE_DEAD,
               Wire.TakeDead.newBuilder()
                   .setPartition(partition)
@@ -124,7 +104,6 @@ final class RemoteCommands {
               Wire.CommandOutcome::getDone);
       case TransferCommand.LegacyForgetDead(var keys) ->
           new Outgoing<>(
-              Release.V0_1,
               QueueSubject.FORGET_DEAD,
               Wire.ForgetDead.newBuilder()
                   .setPartition(partition)
@@ -133,7 +112,6 @@ final class RemoteCommands {
               Wire.CommandOutcome::getDone);
       case AddCommand.FindKey(var key) ->
           new Outgoing<>(
-              Release.V0_1,
               QueueSubject.FIND_KEY,
               Wire.FindKey.newBuilder()
                   .setPartition(partition)

@@ -142,7 +142,7 @@ record Signature(
   }
 
   /// Returns the signed header values, which are those that change the request's meaning. The trace
-  /// header is included only if it is present, because older nodes do not know it.
+  /// header is included only if it is present.
   static String about(RequestHeaders headers) {
     String known =
         String.join(

@@ -3,7 +3,6 @@ package io.querator.node.peer;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import io.querator.cluster.Release;
 import io.querator.cluster.link.PeerLink;
 import io.querator.node.peer.QueuePeers.Ready;
 import io.querator.node.peer.message.Wire;
@@ -25,7 +24,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 class InterestsTest {
   private static final long PLACED_AT = 1_000;
 
-  @AutoClose private final TwoNodes nodes = new TwoNodes(Release.CURRENT.featureLevel());
+  @AutoClose private final TwoNodes nodes = new TwoNodes();
 
   /// Older versions set neither field.
   @ParameterizedTest
@@ -62,7 +61,7 @@ class InterestsTest {
             owner,
             new MemoryPool("requests", 64 << 20),
             nodes.owner.node.clock(),
-            () -> TwoNodes.view(Release.CURRENT.featureLevel()),
+            () -> TwoNodes.view(),
             _ -> nodes.queue,
             learned::complete)) {
       await()
@@ -102,7 +101,7 @@ class InterestsTest {
         Wire.Interest.newBuilder()
             .addQueues(Wire.Waiting.newBuilder().setQueue(nodes.queue.name()))
             .build();
-    return new QueueLink(nodes::call, _ -> Release.CURRENT.featureLevel())
+    return new QueueLink(nodes::call)
         .ask(TwoNodes.OWNER, QueueSubject.INTEREST, message, Duration.ofMinutes(1))
         .getPartitions(0);
   }

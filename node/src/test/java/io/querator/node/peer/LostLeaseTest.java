@@ -4,7 +4,6 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import io.querator.cluster.Release;
 import io.querator.queue.LeasedItem;
 import io.querator.queue.PartitionStats;
 import io.querator.queue.budget.Account;
@@ -22,7 +21,7 @@ import org.junit.jupiter.api.Test;
 
 /// A node leases from a partition of another one, over a link that loses messages.
 class LostLeaseTest {
-  private final TwoNodes nodes = new TwoNodes(Release.V0_2.featureLevel());
+  private final TwoNodes nodes = new TwoNodes();
 
   @BeforeEach
   void produce() {

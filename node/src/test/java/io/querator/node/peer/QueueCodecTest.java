@@ -77,7 +77,7 @@ class QueueCodecTest {
         .isEqualTo(new LeaseAnswer.Ended(Reason.FAILING));
   }
 
-  /// As nodes of version 0.1.0 write them.
+  /// Previous release: messages in the [EarlierForm].
   private static final String LEASED =
       """
       01 01 00000005 00000001 0000001b 3030303231664e3568766f474d626936786e4e6a62366752527257

@@ -1,14 +1,11 @@
 package io.querator.node.peer;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
-import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import io.querator.access.OtherNode;
 import io.querator.api.quota.QuotaUse;
-import io.querator.cluster.Release;
-import io.querator.node.peer.earlier.EarlierForm;
 import io.querator.queue.AddCommand;
 import io.querator.queue.LeaseCommand.GiveBack;
 import io.querator.queue.LeasedItem;
@@ -48,13 +45,11 @@ import org.junit.jupiter.params.provider.ValueSource;
 /// What a node asks another one for is done there, and answered, in either form.
 @Timeout(60)
 class QueueMessagesTest {
-  private static final int EARLIER_LEVEL = 2;
-  private static final int PROTOBUF_LEVEL = 5;
-
   @ParameterizedTest
-  @ValueSource(ints = {EARLIER_LEVEL, PROTOBUF_LEVEL})
-  void leaseItemsAndGiveThemBack(int level) {
-    try (TwoNodes nodes = new TwoNodes(level)) {
+  @ValueSource(booleans = {false, true})
+  void leaseItemsAndGiveThemBack(boolean earlierForm) {
+    try (TwoNodes nodes = new TwoNodes()) {
+      nodes.usesEarlierForm = earlierForm;
       nodes.queue.produce(TestService.items(null, "a", "b"), nodes.owner.soon());
 
       LeaseAnswer.Leased leased = (LeaseAnswer.Leased) lease(nodes, nodes.target);
@@ -66,8 +61,6 @@ class QueueMessagesTest {
       nodes.peers.execute(nodes.target, unnamed, nodes.owner.soon());
       await().until(() -> nodes.slot.hasReady());
 
-      assertThat(EarlierForm.isOf(requireNonNull(nodes.requests.get("queue/lease"))))
-          .isEqualTo(level == EARLIER_LEVEL);
       Target gone = new Target(TwoNodes.OWNER, nodes.queue.name(), new PartitionKey(1));
       assertThat(lease(nodes, gone)).isEqualTo(new LeaseAnswer.Ended(Reason.MOVED));
     }
@@ -75,7 +68,7 @@ class QueueMessagesTest {
 
   @Test
   void reportWhatBecameOfALeaseThatIsGivenBack() {
-    try (TwoNodes nodes = new TwoNodes(Release.V0_9.featureLevel())) {
+    try (TwoNodes nodes = new TwoNodes()) {
       nodes.queue.produce(TestService.items(null, "a"), nodes.owner.soon());
       GiveBack lease = GiveBack.of((LeaseAnswer.Leased) lease(nodes, nodes.target));
       Target gone = new Target(TwoNodes.OWNER, nodes.queue.name(), new PartitionKey(1));
@@ -90,10 +83,11 @@ class QueueMessagesTest {
     }
   }
 
-  /// That owner would not recognize the lease, and still report success.
+  /// Previous release: the lease is kept for the next owner.
   @Test
   void giveNoNamedLeaseBackToThePreviousRelease() {
-    try (TwoNodes nodes = new TwoNodes(Release.V0_8.featureLevel())) {
+    try (TwoNodes nodes = new TwoNodes()) {
+      nodes.unknownSubjects.add(QueueSubject.GIVE_BACK.name());
       nodes.queue.produce(TestService.items(null, "a"), nodes.owner.soon());
       GiveBack lease = GiveBack.of((LeaseAnswer.Leased) lease(nodes, nodes.target));
 
@@ -107,9 +101,10 @@ class QueueMessagesTest {
   }
 
   @ParameterizedTest
-  @ValueSource(ints = {EARLIER_LEVEL, PROTOBUF_LEVEL})
-  void moveDeadItemsOnce(int level) {
-    try (TwoNodes nodes = new TwoNodes(level)) {
+  @ValueSource(booleans = {false, true})
+  void moveDeadItemsOnce(boolean earlierForm) {
+    try (TwoNodes nodes = new TwoNodes()) {
+      nodes.usesEarlierForm = earlierForm;
       TransferItem dead =
           new TransferItem("id", new ItemContent("k", "r", "e", new byte[] {1}, new byte[] {2}));
       KeyHash key = KeyHash.of('d', "id");
@@ -140,22 +135,21 @@ class QueueMessagesTest {
   }
 
   @ParameterizedTest
-  @ValueSource(ints = {EARLIER_LEVEL, PROTOBUF_LEVEL})
-  void neverReportAPartitionThatIsNotThereAsEmpty(int level) {
-    try (TwoNodes nodes = new TwoNodes(level)) {
+  @ValueSource(booleans = {false, true})
+  void neverReportAPartitionThatIsNotThereAsEmpty(boolean earlierForm) {
+    try (TwoNodes nodes = new TwoNodes()) {
+      nodes.usesEarlierForm = earlierForm;
       Target gone = new Target(TwoNodes.OWNER, nodes.queue.name(), new PartitionKey(1));
 
       assertThat(nodes.peers.checkEmpty(gone, nodes.owner.soon()))
           .isEqualTo(
-              level == EARLIER_LEVEL
-                  ? new Outcome.Done<>(false)
-                  : new Outcome.NotExecuted<>(Reason.MOVED));
+              earlierForm ? new Outcome.Done<>(false) : new Outcome.NotExecuted<>(Reason.MOVED));
     }
   }
 
   @Test
   void transferABatchOnce() {
-    try (TwoNodes nodes = new TwoNodes(Release.V0_3.featureLevel())) {
+    try (TwoNodes nodes = new TwoNodes()) {
       long soon = nodes.owner.soon();
       String queue = nodes.queue.name();
       TransferSender sender = new TransferSender(queue, nodes.slot.key(), TransferSource.REDRIVEN);
@@ -186,7 +180,7 @@ class QueueMessagesTest {
 
   @Test
   void tellWhatIsInQueues() {
-    try (TwoNodes nodes = new TwoNodes(PROTOBUF_LEVEL)) {
+    try (TwoNodes nodes = new TwoNodes()) {
       nodes.queue.produce(TestService.items(null, "a", "b"), nodes.owner.soon());
       lease(nodes, nodes.target);
       nodes.owner.queue(1).produce(TestService.items(null, "c"), nodes.owner.soon());
@@ -207,7 +201,7 @@ class QueueMessagesTest {
 
   @Test
   void tellWhatHasChangedOfAccess() {
-    try (TwoNodes nodes = new TwoNodes(PROTOBUF_LEVEL)) {
+    try (TwoNodes nodes = new TwoNodes()) {
       Instant now = Instant.parse("2030-01-01T00:00:00.123456Z");
       List<AccessChange> changes =
           List.of(
@@ -220,38 +214,23 @@ class QueueMessagesTest {
       assertThat(owner.tell(changes, Duration.ofSeconds(10))).hasValue(3);
       assertThat(AccessCodec.changes(AccessCodec.message(changes))).isEqualTo(changes);
     }
-    try (TwoNodes nodes = new TwoNodes(EARLIER_LEVEL)) {
-      assertThat(nodes.peers.accessNodes()).isEmpty();
-    }
   }
 
   @Test
   void tellWhatNamespacesUse() {
-    try (TwoNodes nodes = new TwoNodes(PROTOBUF_LEVEL)) {
+    try (TwoNodes nodes = new TwoNodes()) {
       assertThat(nodes.peers.quotaUses())
           .containsExactly(Map.entry(TwoNodes.OWNER, Optional.of(Map.of())));
       Map<String, QuotaUse> uses = Map.of("a", new QuotaUse(1L << 40, 2, 3));
       assertThat(QuotaCodec.uses(QuotaCodec.message(uses))).isEqualTo(uses);
     }
-    try (TwoNodes nodes = new TwoNodes(EARLIER_LEVEL)) {
-      assertThat(nodes.peers.quotaUses())
-          .containsExactly(Map.entry(TwoNodes.OWNER, Optional.empty()));
-    }
-  }
-
-  /// It would not understand the question.
-  @Test
-  void areNotSentToANodeThatIsTooOldToTellWhatItHas() {
-    try (TwoNodes nodes = new TwoNodes(EARLIER_LEVEL)) {
-      assertThat(nodes.peers.stats(TwoNodes.OWNER, "")).isEmpty();
-      assertThat(nodes.requests).doesNotContainKey("queue/figures");
-    }
   }
 
   @ParameterizedTest
-  @ValueSource(ints = {EARLIER_LEVEL, PROTOBUF_LEVEL})
-  void compareCallsThatWait(int level) {
-    try (TwoNodes nodes = new TwoNodes(level)) {
+  @ValueSource(booleans = {false, true})
+  void compareCallsThatWait(boolean earlierForm) {
+    try (TwoNodes nodes = new TwoNodes()) {
+      nodes.usesEarlierForm = earlierForm;
       long now = Micros.of(nodes.owner.node.clock().instant());
       WaitingCall call = new WaitingCall(nodes.queue.name(), "client", 7, now, now + 9_000_000);
 

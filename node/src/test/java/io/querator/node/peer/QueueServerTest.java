@@ -17,7 +17,7 @@ import org.junit.jupiter.api.Test;
 class QueueServerTest {
   @Test
   void reportsItsFindingsOnlyAfterJoining() throws IOException {
-    try (TwoNodes others = new TwoNodes(1);
+    try (TwoNodes others = new TwoNodes();
         TestService service = new TestService();
         CallMemory memory = new CallMemory()) {
       Quotas quotas =

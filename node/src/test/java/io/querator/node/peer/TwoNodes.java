@@ -1,13 +1,17 @@
 package io.querator.node.peer;
 
+import com.google.protobuf.InvalidProtocolBufferException;
+import com.google.protobuf.Message;
 import io.querator.access.AccessData;
 import io.querator.api.CallMemory;
 import io.querator.api.quota.Quotas;
 import io.querator.cluster.Member;
 import io.querator.cluster.NodeId;
 import io.querator.cluster.OwnershipView;
+import io.querator.cluster.Release;
 import io.querator.cluster.link.PeerException;
 import io.querator.cluster.link.PeerException.Kind;
+import io.querator.node.peer.earlier.EarlierForm;
 import io.querator.queue.budget.MemoryPool;
 import io.querator.queue.waiting.LeaseAnswer;
 import io.querator.queue.waiting.Waiter;
@@ -27,6 +31,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.UUID;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
 
 /// A node that has a queue of one partition, and another one that asks for it, over a link that
@@ -49,19 +54,24 @@ final class TwoNodes implements AutoCloseable {
 
   final Set<String> lostAnswers = new HashSet<>();
 
+  /// The subjects that the owner does not know.
+  final Set<String> unknownSubjects = new HashSet<>();
+
   /// The last message of each subject.
   final Map<String, byte[]> requests = new ConcurrentHashMap<>();
 
   /// Of the owner.
   final AccessData access = new AccessData(new MemoryAccessLog(), List::of, InstantSource.system());
 
+  /// Previous release: whether the asking node sends and expects the [EarlierForm].
+  boolean usesEarlierForm;
+
   private final QueueServer server;
   private final GiveBacks giveBacks;
   private final ForwardedLeases forwarded;
 
-  /// @param featureLevel of the owner, as the asking node knows it
-  TwoNodes(int featureLevel) {
-    OwnershipView view = view(featureLevel);
+  TwoNodes() {
+    OwnershipView view = view();
     peers =
         new QueuePeers(
             ASKING, this::call, pool, owner.node.clock(), () -> view, _ -> null, _ -> {});
@@ -82,7 +92,8 @@ final class TwoNodes implements AutoCloseable {
     }
   }
 
-  static OwnershipView view(int featureLevel) {
+  static OwnershipView view() {
+    int featureLevel = Release.CURRENT.featureLevel();
     List<Member> members =
         Stream.of(ASKING, OWNER)
             .map(node ->
@@ -95,15 +106,34 @@ final class TwoNodes implements AutoCloseable {
     if (lostRequests.remove(subject)) {
       throw new PeerException(Kind.UNKNOWN, "lost on purpose", null);
     }
+    if (unknownSubjects.contains(subject)) {
+      throw new PeerException(Kind.NOT_UNDERSTOOD, "unknown subject", null);
+    }
     requests.put(subject, message);
     byte[] answer;
     try (CallMemory memory = new CallMemory()) {
-      answer = server.answer(ASKING, subject, message, timeout, memory);
+      answer =
+          usesEarlierForm
+              ? inEarlierForm(
+                  subject, message, bytes -> server.answer(ASKING, subject, bytes, timeout, memory))
+              : server.answer(ASKING, subject, message, timeout, memory);
     }
     if (lostAnswers.remove(subject)) {
       throw new PeerException(Kind.UNKNOWN, "lost on purpose", null);
     }
     return answer;
+  }
+
+  private static byte[] inEarlierForm(String name, byte[] request, UnaryOperator<byte[]> owner) {
+    QueueSubject<?, ?> subject =
+        QueueSubject.ALL.stream().filter(one -> one.name().equals(name)).findAny().orElseThrow();
+    try {
+      Message message = subject.request().getParserForType().parseFrom(request);
+      return EarlierForm.read(subject.answer(), owner.apply(EarlierForm.write(message)))
+          .toByteArray();
+    } catch (InvalidProtocolBufferException e) {
+      throw new AssertionError("a node sends only Protobuf", e);
+    }
   }
 
   @Override

@@ -6,7 +6,6 @@ import static org.awaitility.Awaitility.await;
 
 import com.google.protobuf.Message;
 import io.querator.cluster.NodeId;
-import io.querator.cluster.Release;
 import io.querator.cluster.link.PeerException;
 import io.querator.cluster.link.PeerException.Kind;
 import io.querator.cluster.link.PeerLink;
@@ -36,7 +35,7 @@ class WaitingCallMessagesTest {
       new WaitingCall("q", "x", 7, Micros.of(NOW.minusSeconds(1)), Micros.of(NOW.plusSeconds(9)));
 
   private static WaitingCallMessages messages(PeerLink link) {
-    return new WaitingCallMessages(new QueueLink(link, _ -> Release.V0_2.featureLevel()), CLOCK);
+    return new WaitingCallMessages(new QueueLink(link), CLOCK);
   }
 
   private static byte[] bytes(Answer answer) {

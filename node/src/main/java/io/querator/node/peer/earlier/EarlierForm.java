@@ -14,8 +14,8 @@ import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 
-/// Encodes the messages of `peer.proto` in the wire format of version 0.1.0: a version byte,
-/// followed by the field values in order, big-endian and without tags.
+/// Encodes the messages of `peer.proto` as a version byte, followed by the field values in order,
+/// big-endian and without tags.
 ///
 /// Strings, bytes and lists are prefixed with their length, an `optional` field with a presence
 /// flag, and a `oneof` with the index of its field. Missing trailing fields get their defaults. A
@@ -23,7 +23,7 @@ import java.util.List;
 public final class EarlierForm {
   private static final int VERSION = 1;
 
-  /// Version 0.1.0 does not know fields with higher numbers.
+  /// This form has no fields with higher numbers.
   private static final int FIELDS_MAX = 15;
 
   private EarlierForm() {}

@@ -1,7 +1,5 @@
-/// The wire format of queue messages in version 0.1.0 (feature level 2).
-///
-/// Once rolling upgrades from 0.1.0 are no longer supported, remove this package and its branches
-/// in [io.querator.node.peer.QueueSubject] and [io.querator.node.peer.QueueLink].
+/// Previous release: its nodes send queue messages in this form to a node that their ownership
+/// table does not list, and expect the answer in the same form. This node only answers them.
 @NullMarked
 package io.querator.node.peer.earlier;
 
