@@ -12,7 +12,7 @@ from querator import Again, Tasks, current_item
 REMINDER_SECONDS = 2  # A real agent would wait for a day.
 RISKY_TOOLS = ("refund", "close_account")
 
-tasks = Tasks("support-agent", keep=3600, strict="0.6")
+tasks = Tasks("support-agent", keep=3600)
 reminded = threading.Event()
 
 

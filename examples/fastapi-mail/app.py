@@ -40,7 +40,7 @@ def send_welcome(item: Item[Signup]) -> None:
 @asynccontextmanager
 async def lifespan(_: FastAPI) -> AsyncIterator[None]:
     await client.put_queue("welcome-mail")
-    async with client, Worker("welcome-mail", send_welcome, client=client, strict="0.6"):
+    async with client, Worker("welcome-mail", send_welcome, client=client):
         yield
 
 

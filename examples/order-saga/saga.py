@@ -8,7 +8,7 @@ from functools import partial
 
 from querator import Dead, Failed, Job, Reject, RetryLater, Tasks, current_item
 
-tasks = Tasks("saga-orders", keep=3600, strict="0.6")
+tasks = Tasks("saga-orders", keep=3600)
 # These stand in for the services, which know each request by its idempotency key.
 effects: set[str] = set()
 revoked: set[str] = set()

@@ -19,4 +19,4 @@ def dispatcher(client, endpoints_of):
 
     client.put_queue("dispatch")
     client.subscribe("events", to="dispatch")
-    return Worker("dispatch", fan_out, client=client, strict="0.6")
+    return Worker("dispatch", fan_out, client=client)

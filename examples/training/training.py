@@ -11,7 +11,7 @@ from network import Network, samples
 from querator import Tasks, current_item
 
 # A killed worker's job returns within 5 s.
-tasks = Tasks("training", keep=3600, lease_timeout=5, strict="0.6")
+tasks = Tasks("training", keep=3600, lease_timeout=5)
 
 
 @tasks.task

@@ -22,7 +22,7 @@ with Client() as client:
         client.put_queue(name)
     client.subscribe("events", to="billing", kinds=["order.paid"])
     client.subscribe("events", to="notices", kinds=["order.*"])
-    with Worker(["billing", "notices", "search"], consume, strict="0.6"):
+    with Worker(["billing", "notices", "search"], consume):
         client.produce("events", 17, kind="order.placed")
         client.produce("events", 17, kind="order.paid")
         print(*sorted(seen.get() for _ in range(3)), sep="\n")

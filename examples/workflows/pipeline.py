@@ -23,9 +23,9 @@ with Client() as client:
     for name in ("extract", "transform", "load"):
         client.put_queue(name)
     with (
-        Worker("extract", extract, strict="0.6"),
-        Worker("transform", transform, strict="0.6"),
-        Worker("load", load, strict="0.6"),
+        Worker("extract", extract),
+        Worker("transform", transform),
+        Worker("load", load),
     ):
         client.produce("extract", "one | two | three")
         print(sorted(loaded.get() for _ in range(3)))

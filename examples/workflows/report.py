@@ -12,6 +12,6 @@ def report(item: Item[int]) -> Done:
 
 with Client() as client:
     client.put_queue("reports", keep=24 * 3600)
-    with Worker("reports", report, strict="0.6"):
+    with Worker("reports", report):
         job = client.produce("reports", 2026)
         print(client.result("reports", job.id, on_progress=print)["url"])

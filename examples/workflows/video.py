@@ -2,7 +2,7 @@
 
 from querator import Tasks, current_item
 
-tasks = Tasks("videos", keep=3600, strict="0.6")
+tasks = Tasks("videos", keep=3600)
 
 
 @tasks.task

@@ -3,6 +3,7 @@
 `mixed_workers.py RELEASED_SOURCES` runs the check. Its workers are this program without an argument.
 """
 
+import json
 import os
 import subprocess
 import sys
@@ -15,11 +16,11 @@ import querator
 from querator import Again, Gone, Job, Reject, Tasks, current_item
 
 EFFECTS = Path("effects.txt")
-STEPS = ["reserve", "coupon", "lookup", "card", "bank", "part", "ship"]
+STEPS = ["reserve", "coupon", "card", "bank", "part", "ship"]
 WAIT_SECONDS = 180
 
 tasks = Tasks("mixed-workers", keep=3600)
-sagas = Tasks("mixed-sagas", keep=3600, retry_delay=0.01, strict="EARLIER_MODE" in os.environ or "0.6")
+sagas = Tasks("mixed-sagas", keep=3600, retry_delay=0.01, **json.loads(os.environ.get("OPTIONS", "{}")))
 
 
 def effect(order: str, step: str, error: Exception | None = None) -> str:
@@ -42,11 +43,9 @@ def order(name: str) -> list[str]:
     values = [item.once("reserve", lambda: effect(name, "reserve"))]
     with suppress(Reject):
         values.append(item.once("coupon", lambda: effect(name, "coupon", Reject("expired"))))
-    with suppress(Gone):  # The step stores this error under the name of one of the SDK's modules.
-        values.append(item.once("lookup", lambda: effect(name, "lookup", Gone("no such job"))))
     try:
-        values.append(item.once("card", lambda: effect(name, "card", OSError("declined"))))
-    except OSError:
+        values.append(item.once("card", lambda: effect(name, "card", OSError("declined")), attempts=1))
+    except Reject:
         values.append(item.once("bank", lambda: effect(name, "bank")))
     values.append(item.wait_for("absent", timeout=0.01, default="late"))
     values.append(item.wait_for_any(["approval", "refusal"], timeout=3600)[0])
@@ -58,9 +57,10 @@ def order(name: str) -> list[str]:
 @sagas.task
 def saga(name: str, catches_error: bool) -> None:
     item = current_item()
-    if catches_error:  # Only an earlier mode gets past this step, and 0.6 must then never run it.
-        with suppress(OSError):
-            item.once("coupon", lambda: effect(name, "coupon", OSError("expired")))
+    # Previous release: its workers can continue after this error, and today's must then never run the step.
+    if catches_error:
+        with suppress(Gone):  # The step stores this error under the name of one of the SDK's modules.
+            item.once("coupon", lambda: effect(name, "coupon", Gone("no such job")))
     try:
         item.once("card", lambda: effect(name, "card", OSError("declined")), attempts=3)
     except Reject:
@@ -134,9 +134,9 @@ def effects() -> list[list[str]]:
 
 def check(released: str) -> None:
     current = str(Path(querator.__file__).parents[1])
-    with worker(released, EARLIER_MODE="1"):
-        caught = begin_sagas("caught-saga", 1, catches_error=True)
     with worker(released):
+        caught = begin_sagas("caught-saga", 1, catches_error=True)
+    with worker(released, OPTIONS='{"strict": "0.6"}'):  # Previous release: its safest mode needs an option.
         upgraded = begin("upgraded", 2)
         waiting = begin_sagas("upgraded-saga", 1)
     with worker(current):

@@ -7,6 +7,6 @@ MAILERS = {"default": {"BACKEND": "django.core.mail.backends.console.EmailBacken
 TASKS = {
     "default": {
         "BACKEND": "querator.django.QueratorBackend",
-        "OPTIONS": {"MAX_ATTEMPTS": 5, "ON_COMMIT": True, "STRICT": "0.6"},
+        "OPTIONS": {"MAX_ATTEMPTS": 5},
     }
 }

@@ -5,7 +5,7 @@ import psycopg
 from querator import Tasks, current_item, outbox_row
 
 # The driver reads the connection settings from PGHOST, PGPORT, PGDATABASE, PGUSER and PGPASSWORD.
-tasks = Tasks("credits", strict="0.6")
+tasks = Tasks("credits")
 
 
 @tasks.task

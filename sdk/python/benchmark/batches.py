@@ -100,7 +100,7 @@ def compare_inserts(servers: Servers, options: argparse.Namespace) -> None:
         "Queue in memory": servers.querator_in_memory,
         "Durable queue": servers.querator,
     }
-    side = {"style": "inserts", "settings": BATCHES | {"strict": "0.6"}, "database": servers.postgres.url}
+    side = {"style": "inserts", "settings": BATCHES, "database": servers.postgres.url}
     drains = defaultdict(list)
     with psycopg.connect(servers.postgres.url, autocommit=True) as database:
         for _ in range(options.rounds):

@@ -215,7 +215,7 @@ def test_first_program_of_the_guide_to_failure_handlers(capsys):
 def run_from_workflow_guide(pattern, **names):
     """Runs the code blocks that match the pattern, and returns their variables."""
     text = (EXAMPLES.parent / "docs/guides/workflows.md").read_text("utf-8")
-    tasks = Tasks("orders", keep=600, strict="0.6")
+    tasks = Tasks("orders", keep=600)
     names |= {"tasks": tasks, "current_item": current_item, "Reject": Reject}
     for block in re.findall(r"```python\n(.*?)```", text, re.DOTALL):
         if re.search(pattern, block):

@@ -1,4 +1,4 @@
-"""What programs that were written for version 0.2.0 rely on."""
+"""Rare uses of payloads, transports and signals that programs rely on."""
 
 import asyncio
 from dataclasses import dataclass, field

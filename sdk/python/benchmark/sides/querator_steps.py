@@ -7,7 +7,7 @@ from load import CONCURRENCY, STEPS, URL, Counter, produce_with_short_backlog
 from querator import Client, Tasks, current_item
 
 role, style = sys.argv[1:]
-tasks, counter = Tasks(f"steps-{style}", keep=3600, client=Client(URL), strict="0.6"), Counter()
+tasks, counter = Tasks(f"steps-{style}", keep=3600, client=Client(URL)), Counter()
 
 
 @tasks.task

@@ -8,7 +8,7 @@ from load import CONCURRENCY, URL, Counter, Results, produce_in_tasks, produce_i
 from querator import Client, Tasks
 
 role, style = sys.argv[1:]
-tasks, counter = Tasks(f"tasks-{style}", keep=24 * 3600, client=Client(URL), strict="0.6"), Counter()
+tasks, counter = Tasks(f"tasks-{style}", keep=24 * 3600, client=Client(URL)), Counter()
 
 
 @tasks.task

@@ -103,21 +103,21 @@ def failure_of(charge, **options):
             item.pause("nap", 1)
 
     seen = []
-    run(handle, strict="0.6", **options)
+    run(handle, **options)
     assert seen == [(seen[0][0], None)] * 2
     return seen[0][0]
 
 
 @pytest.mark.parametrize("call", [with_requests, with_httpx, with_urllib, with_botocore, with_sqlalchemy])
-@pytest.mark.parametrize(("strict", "attempts"), [(True, None), ("0.6", None), ("0.6", 2)])
-def test_no_credential_is_logged_or_stored(bank, call, strict, attempts, caplog):
+@pytest.mark.parametrize("attempts", [None, 2])
+def test_no_credential_is_logged_or_stored(bank, call, attempts, caplog):
     def handle(item):
         with suppress(Exception):
             item.once("charge", lambda: call(bank), attempts=attempts)
         item.pause("nap", 1)
         call(bank)
 
-    status, stored = run(handle, strict=strict)
+    status, stored = run(handle)
     assert (status, ":charge" in stored, "Traceback" in caplog.text) == ("dead", True, True)
     assert TOKEN not in stored + caplog.text
 
@@ -161,27 +161,6 @@ def test_a_refused_connection_has_a_code_and_not_the_status_of_an_unrelated_erro
         except Exception:
             failure = failure_of(lambda: call(f"http://127.0.0.1:{closed.getsockname()[1]}/?key={TOKEN}"))
     assert (failure.status, failure.code, TOKEN in failure.message) == (None, "ECONNREFUSED", False)
-
-
-@pytest.mark.parametrize(
-    ("call", "status_of"),
-    [
-        (with_requests, lambda error: error.response.status_code),
-        (with_httpx, lambda error: error.response.status_code),
-        (with_urllib, lambda error: error.code),
-        (with_botocore, lambda error: error.response["ResponseMetadata"]["HTTPStatusCode"]),
-    ],
-)
-def test_the_copy_of_an_earlier_mode_keeps_the_status(bank, call, status_of):
-    def handle(item):
-        try:
-            item.once("charge", lambda: call(bank))
-        except Exception as error:
-            seen.append(status_of(error))
-        item.pause("nap", 1)
-
-    seen = []
-    assert (run(handle)[0], seen) == ("completed", [402, 402])
 
 
 @pytest.mark.parametrize("place", ["inside", "around", "implicit"])
@@ -252,18 +231,16 @@ def test_credentials_are_masked_as_in_the_other_sdks():
 @pytest.mark.parametrize("attempts", [None, 2])
 def test_the_credentials_in_an_errors_text_are_masked(bank, call, attempts, caplog):
     url = bank.replace("//", f"//ada:{TOKEN}@") + f"/pay?api_key={TOKEN}&order=7"
-    _, stored = run(lambda item: item.once("charge", lambda: call(url), attempts=attempts), strict="0.6")
+    _, stored = run(lambda item: item.once("charge", lambda: call(url), attempts=attempts))
     assert "/pay?api_key=***&order=7" in stored
     assert TOKEN not in stored + caplog.text
 
 
 @pytest.mark.parametrize("kind", [ValueError, Reject, functools.partial(RetryLater, 1)])
-@pytest.mark.parametrize("strict", [False, True, "0.6"])
-def test_only_strictness_0_6_masks(kind, strict, caplog):
+def test_the_credentials_in_every_kind_of_failure_are_masked(kind, caplog):
     def handle(item):
         raise kind("page_token=" + TOKEN)
 
-    _, stored = run(handle, strict=strict)
-    kept, absent = ("***", TOKEN) if strict == "0.6" else (TOKEN, "***")
-    assert f"page_token={kept}" in stored
-    assert absent not in stored + caplog.text
+    _, stored = run(handle)
+    assert "page_token=***" in stored
+    assert TOKEN not in stored + caplog.text

@@ -59,14 +59,8 @@ def test_a_failure_is_on_its_span(span):
     assert span("process test").attributes["error.type"] == "KeyError"
 
 
-def test_a_span_of_an_earlier_mode_has_the_original_text(span):
-    run_item(lambda item: {}[item.payload], "page_token=abc")
-    [event] = span("process test").events
-    assert event.attributes["exception.message"] == "'page_token=abc'"
-
-
 def test_a_span_has_no_credentials(span):
-    run_item(Worker("test", lambda item: {}[item.payload], strict="0.6"), "redis://:hunter2@cache")
+    run_item(Worker("test", lambda item: {}[item.payload]), "redis://:hunter2@cache")
     [event] = span("process test").events
     assert event.attributes["exception.message"] == "'redis://***@cache'"
     assert "hunter2" not in event.attributes["exception.stacktrace"]

@@ -14,7 +14,7 @@ from querator.testing import FakeQueue, Simulation
 
 @pytest.fixture
 def tasks(make_tasks, client):
-    return Tasks(make_tasks(retry_delay=0.001).queue, client=client, strict="0.6")
+    return Tasks(make_tasks(retry_delay=0.001).queue, client=client)
 
 
 @pytest.mark.parametrize("name", ["invoice", "x" * 250])
@@ -82,7 +82,7 @@ def test_the_undo_waits_for_a_nested_part_and_no_other_part_starts(tasks, is_asy
 
 
 def test_a_late_handler_does_not_cancel_the_redriven_job():
-    tasks, broken = Tasks("trips", keep=600, strict="0.6"), [True]
+    tasks, broken = Tasks("trips", keep=600), [True]
 
     @tasks.task
     def trip() -> None:
@@ -134,10 +134,9 @@ class Recording(FakeQueue):
         return await super().handle_async_request(request)
 
 
-@pytest.mark.parametrize("strict", ["0.6", True])
-def test_a_handle_of_0_6_waits_for_the_outbox_and_others_warn(strict, caplog):
+def test_a_handle_by_alias_waits_for_the_outbox():
     fake = Recording()
-    tasks = Tasks("aliased-orders", keep=600, strict=strict, client=Client(transport=fake))
+    tasks = Tasks("aliased-orders", keep=600, client=Client(transport=fake))
     order = tasks.task(name="order")(lambda: None)
     order.using(alias="a").enqueue()
     job = order.job(alias="a")
@@ -149,14 +148,13 @@ def test_a_handle_of_0_6_waits_for_the_outbox_and_others_warn(strict, caplog):
     for use in job.status, lambda: job.signal("go"), job.cancel, result:
         fake.waited.clear()
         use()
-        assert fake.waited[0] == (strict == "0.6")
+        assert fake.waited[0]
 
     assert [order.job(alias=alias).cancel() for alias in "bc"] == ["gone", "gone"]
-    assert caplog.text.count("in an outbox") == (0 if strict == "0.6" else 1)
 
 
 @pytest.mark.parametrize(("code", "message"), [(400, "after_outbox cannot be used"), (454, "rows are held")])
-def test_a_handle_of_0_6_reports_why_it_cannot_wait_for_the_outbox(code, message):
+def test_a_handle_reports_why_it_cannot_wait_for_the_outbox(code, message):
     answers = [httpx.Response(code, json={"code": code, "message": message})]
 
     def answer(_):
@@ -164,7 +162,7 @@ def test_a_handle_of_0_6_reports_why_it_cannot_wait_for_the_outbox(code, message
             raise httpx.ReadTimeout("timed out")
         return answers.pop()
 
-    tasks = Tasks("orders", strict="0.6", client=Client(transport=httpx.MockTransport(answer), timeout=1))
+    tasks = Tasks("orders", client=Client(transport=httpx.MockTransport(answer), timeout=1))
 
     with pytest.raises(QueratorError, match=message):
         tasks.job(alias="a").cancel()

@@ -36,13 +36,10 @@ def test_a_job_that_waits_in_gather_is_neither_rescheduled_nor_replaced() -> Non
 
 
 @pytest.mark.parametrize(
-    ("strict", "protect_started", "phase"),
-    [(False, None, "gone"), (False, True, "sleeping"), (True, None, "sleeping"), (True, False, "gone")],
+    ("protect_started", "phase"), [(None, "sleeping"), (True, "sleeping"), (False, "gone")]
 )
-def test_strict_tasks_protect_a_sleeping_job_unless_they_opt_out(
-    strict: bool, protect_started: bool | None, phase: str
-) -> None:
-    tasks = Tasks("shop", keep=600, strict=strict)
+def test_tasks_protect_a_sleeping_job_unless_they_opt_out(protect_started: bool | None, phase: str) -> None:
+    tasks = Tasks("shop", keep=600)
 
     @tasks.task
     def remind() -> None:
@@ -59,7 +56,7 @@ def test_strict_tasks_protect_a_sleeping_job_unless_they_opt_out(
 
 def test_only_jobs_on_which_protect_started_has_an_effect_send_it() -> None:
     fake = FakeQueue()
-    task = Tasks("q", client=Client(transport=fake), strict=True).task(name="t")(lambda: None)
+    task = Tasks("q", client=Client(transport=fake)).task(name="t")(lambda: None)
 
     task.enqueue()
     task.using(group="g").enqueue()

@@ -53,8 +53,6 @@ def test_it_accepts_numbers_where_a_node_does():
     )
 
 
-def test_a_large_row_is_an_error_only_with_strict(caplog):
-    outbox_row("mail", bytes(4_000_000))
-    assert "http.produce-body-max" in caplog.text
-    with pytest.raises(ValueError, match="above 5 MB"):
-        outbox_row("mail", bytes(4_000_000), strict=True)
+def test_a_large_row_is_refused():
+    with pytest.raises(ValueError, match="up to 5 MB"):
+        outbox_row("mail", bytes(4_000_000))

@@ -36,7 +36,7 @@ def configured(options, **settings):
         ({"QUEUE_SETTINGS": {"keep": 0}}, "results need it"),
         ({"QUEUE_SETTINGS": {"kep": 1}}, "'kep'"),
         ({"ON_COMMIT": "yes"}, "ON_COMMIT must be True or False"),
-        ({"QUEUE_SETTINGS": {"strict": True}}, "use the option STRICT"),
+        ({"STRICT": True}, "'STRICT' is not one of the options"),
         ({"IMPORTS": "webshop.elsewhere"}, "a list of module names"),
     ],
 )

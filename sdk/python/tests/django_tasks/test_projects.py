@@ -16,7 +16,7 @@ from webshop import elsewhere, tasks
 from webshop.models import Order
 
 from querator import NewItem, Tasks
-from querator._base.strictness import warn_once
+from querator._base.log import warn_once
 from querator.django.models import Outbox
 from querator.testing import Simulation, run_item
 
@@ -91,7 +91,7 @@ def test_any_worker_replaces_a_connection_that_the_database_has_closed(client, q
 
 def test_on_commit_enqueues_only_after_all_transactions_have_committed(client, queue):
     client.put_queue(queue, keep=600)
-    product_of = tasks.product_of.using(backend="strict", queue_name=queue)
+    product_of = tasks.product_of.using(backend="on_commit", queue_name=queue)
     with transaction.atomic():
         for database in ("default", "sqlite"):
             with transaction.atomic(database):
@@ -103,7 +103,7 @@ def test_on_commit_enqueues_only_after_all_transactions_have_committed(client, q
             product_of.enqueue("x" * 6_000_000)
         assert stored(client, queue) == []
     assert len(stored(client, queue)) == 1
-    with task_backends["strict"].worker(queue):
+    with task_backends["on_commit"].worker(queue):
         assert finished(book).return_value == finished(product_of.enqueue(*book.args)).return_value == "book"
 
 
@@ -140,17 +140,13 @@ def test_tasks_that_share_a_function_name_each_run_their_own_function(queue):
 
 
 @pytest.mark.parametrize("call", [{"kwargs": {"dry_run": True}}, {"args": [True]}])
-def test_a_strict_worker_gives_back_a_job_with_an_unknown_argument(call):
+def test_a_worker_gives_back_a_job_with_an_unknown_argument(call):
     item = NewItem(call, kind="webshop.elsewhere.atomic")
-    assert run_item(task_backends["strict"].worker(), item).action == "release"
-    assert run_item(task_backends["default"].worker(), item).action == "reject"
+    assert run_item(task_backends["default"].worker(), item).action == "release"
 
 
-def test_a_strict_backend_refuses_arguments_that_would_not_arrive(queue, caplog):
+def test_arguments_that_would_not_arrive_are_refused(queue):
     with pytest.raises(TypeError, match="key of type int"):
-        tasks.echo.using(backend="strict", queue_name=queue).enqueue(names={1: "a"})
+        tasks.echo.using(queue_name=queue).enqueue(names={1: "a"})
     with pytest.raises(TypeError, match=r"does not take args\[1\]"):
-        tasks.describe.using(backend="strict", queue_name=queue).enqueue(1, 2)
-    for key in range(2):
-        tasks.echo.using(queue_name=queue).enqueue({key: "a"})
-    assert caplog.text.count("key of type int") == 1
+        tasks.describe.using(queue_name=queue).enqueue(1, 2)

@@ -1,4 +1,4 @@
-"""The rules of 0.6 in Django's tasks, and the errors of PostgreSQL's clients."""
+"""Steps and values in Django's tasks, and the errors of PostgreSQL's clients."""
 
 from contextlib import suppress
 
@@ -21,7 +21,7 @@ effects = Effects()
 
 def backend(**options):
     effects.clear()
-    options = {"STRICT": "0.6", "QUEUE_SETTINGS": {"retry_delay": 0.001}} | options
+    options = {"QUEUE_SETTINGS": {"retry_delay": 0.001}} | options
     return QueratorBackend("default", {"BACKEND": BACKEND, "QUEUES": [], "OPTIONS": options})
 
 
@@ -92,11 +92,6 @@ def test_retired_arguments_are_ignored(call):
         backend(RETIRED=["coupon"]).worker()
 
 
-def test_an_unknown_strictness_is_refused():
-    with pytest.raises(ImproperlyConfigured, match="STRICT must be"):
-        backend(STRICT="0.7").worker()
-
-
 def with_psycopg():
     with psycopg.connect() as database:
         database.execute("SELECT 1 / 0")
@@ -122,16 +117,4 @@ def test_a_rejection_has_the_sqlstate(query):
         except Reject as rejection:
             return Done(rejection.failure.code)
 
-    assert simulated(handle, crashes=True, worker_options={"strict": "0.6"}).result() == "22012"
-
-
-@pytest.mark.parametrize("query", [with_psycopg, with_sqlalchemy])
-def test_the_copy_of_an_earlier_mode_keeps_the_sqlstate(query):
-    def handle(item):
-        try:
-            item.once("query", query)
-        except (psycopg.DataError, sqlalchemy.exc.DataError) as error:
-            item.pause("nap", 1)
-            return Done(getattr(error, "orig", error).sqlstate)
-
-    assert simulated(handle).result() == "22012"
+    assert simulated(handle, crashes=True).result() == "22012"

@@ -8,11 +8,9 @@ from django.tasks import TaskResultStatus, task, task_backends
 from support import until
 from webshop import elsewhere
 from webshop.models import Order
-from webshop.settings import BACKEND
 from webshop.tasks import echo
 
 from querator import current_item
-from querator.django import QueratorBackend
 from querator.django._records import Call, History, _read_result, _write_result, task_result
 
 
@@ -40,16 +38,10 @@ def run(backend, queue, function, *arguments):
 
 
 @pytest.mark.parametrize(("atomic", "status", "rows"), [(True, "FAILED", 0), (False, "SUCCESSFUL", 1)])
-def test_strict_mode_refuses_a_step_inside_a_transaction(queue, atomic, status, rows):
-    backend = QueratorBackend("default", {"BACKEND": BACKEND, "QUEUES": [], "OPTIONS": {"STRICT": True}})
-    result = run(backend, queue, insert, queue, atomic)
+def test_a_step_inside_a_transaction_is_refused(queue, atomic, status, rows):
+    result = run(task_backends["default"], queue, insert, queue, atomic)
     assert (result.status, Order.objects.filter(product=queue).count()) == (status, rows)
     assert ("move transaction.atomic into the step" in str(result.errors)) == atomic
-
-
-def test_without_strict_mode_it_is_a_warning(queue, caplog):
-    assert run(task_backends["default"], queue, insert, queue, True).status == "SUCCESSFUL"
-    assert "move transaction.atomic into the step" in caplog.text
 
 
 def test_a_step_returns_the_result_of_enqueue_in_every_attempt(queue):

@@ -4,6 +4,9 @@ The recordings contain the names of this module, its classes and its steps, so t
 """
 
 import asyncio
+import json
+import subprocess
+import urllib.error
 from dataclasses import dataclass
 from datetime import UTC, datetime
 from decimal import Decimal
@@ -161,3 +164,73 @@ async def caught_in_fan_out():
     await item.once_async("letter", effect("letter"))
     await item.wait_for_async("go")
     return [type(each).__name__ for each in outcomes]
+
+
+def caught(name, error):
+    try:
+        step(name, error=error)
+    except Exception as received:
+        return received
+
+
+def caught_plain_errors():
+    """Returns the errors whose copy has another class, message or attributes."""
+    errors = [
+        KeyError("name"),
+        FileNotFoundError(2, "No such file", "a.txt"),
+        json.JSONDecodeError("Expecting value", "{", 1),
+        subprocess.CalledProcessError(3, ["ffmpeg"], output="text"),
+        querator.RetryLater(5, "busy"),
+        ExceptionGroup("several", [OSError("a"), Declined(code=1)]),
+    ]
+
+    def seen(error):
+        return type(error), str(error), vars(error), getattr(error, "errno", None)
+
+    changed = [repr(each) for each in errors if seen(caught(type(each).__name__, each)) != seen(each)]
+    current_item().wait_for("go")
+    return changed
+
+
+def caught_errors_of_libraries():
+    """Only the status or the code of these errors is stored."""
+    import botocore.exceptions
+    import httpx
+    import psycopg
+    import requests
+    import sqlalchemy
+
+    response, url = requests.Response(), "http://bank.invalid"
+    response.status_code = 402
+    of_httpx = httpx.HTTPStatusError("no", request=httpx.Request("GET", url), response=httpx.Response(402))
+    of_botocore = botocore.exceptions.ClientError({"ResponseMetadata": {"HTTPStatusCode": 402}}, "Pay")
+    of_psycopg = psycopg.errors.DivisionByZero("division by zero")
+    statuses = [
+        caught("requests", requests.HTTPError(response=response)).response.status_code,
+        caught("httpx", of_httpx).response.status_code,
+        caught("urllib", urllib.error.HTTPError(url, 402, "no", None, None)).code,
+        caught("botocore", of_botocore).response["ResponseMetadata"]["HTTPStatusCode"],
+        caught("psycopg", of_psycopg).sqlstate,
+        caught("sqlalchemy", sqlalchemy.exc.DataError("SELECT 1 / 0", None, of_psycopg)).orig.sqlstate,
+    ]
+    current_item().wait_for("go")
+    return statuses
+
+
+def caught_with_lost_attribute():
+    """A `Decimal` is not stored, so a replay cannot know which branch to take."""
+    if caught("card", Declined(code=Decimal(402))).code != 402:
+        step("wrong")
+    current_item().wait_for("go")
+
+
+def caught_with_lost_class():
+    """The copy can only be a `ValueError`, which reaches another `except`."""
+    import pydantic
+
+    try:
+        current_item().once("parse", lambda: pydantic.TypeAdapter(int).validate_python("x"))
+    except pydantic.ValidationError:
+        current_item().wait_for("go")
+    except Exception:
+        step("wrong")

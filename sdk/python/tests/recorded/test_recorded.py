@@ -26,16 +26,22 @@ EXPECTED = {
     "caught_before_failure": (["ship"], None),
     "caught_in_round": ([], 2),
     "caught_in_fan_out": ([], ["NoneType", "Declined"]),
+    "caught_plain_errors": ([], []),
+    "caught_errors_of_libraries": ([], [402, 402, 402, 402, "22012", "22012"]),
 }
 """The steps that are left to run, and how the job ends."""
 
 # That SDK stored nothing about a caught error, and its own replays also ran the step again.
 UNRECORDED_ERROR = "0.4.0/caught_error"
+INCOMPLETE_COPIES = {
+    "0.8.0-errors/caught_with_lost_attribute": "this attribute of the step's error was not stored",
+    "0.8.0-errors/caught_with_lost_class": "incomplete copy of the error of the step 'parse'",
+}
 
 
 def resume(recording, function=None, **options):
     """Returns the steps that ran, and how the job ended."""
-    tasks = Tasks("shop", keep=86400, strict="0.6")
+    tasks = Tasks("shop", keep=86400)
     task = tasks.task(function or getattr(recorded_workflows, recording.partition("/")[2]))
     recorded_workflows.ran.clear()
     with Simulation(tasks, **options) as simulation:
@@ -51,7 +57,7 @@ def resume(recording, function=None, **options):
 
 
 @pytest.mark.parametrize("crashes", [False, True])
-@pytest.mark.parametrize("recording", sorted(JOBS.keys() - {UNRECORDED_ERROR}))
+@pytest.mark.parametrize("recording", sorted(JOBS.keys() - {UNRECORDED_ERROR, *INCOMPLETE_COPIES}))
 def test_no_finished_or_caught_step_runs_again(recording, crashes):
     assert resume(recording, crash_after_steps=crashes) == EXPECTED[recording.partition("/")[2]]
 
@@ -69,3 +75,10 @@ def test_a_job_is_rejected_if_its_handler_no_longer_catches_a_stored_error():
 
     assert ran == []
     assert ending.startswith("rejected: the step 'card' cannot run again")
+
+
+@pytest.mark.parametrize(("recording", "error"), INCOMPLETE_COPIES.items())
+def test_an_incomplete_copy_ends_the_job_instead_of_running_another_branch(recording, error):
+    ran, ending = resume(recording)
+
+    assert (ran, error in ending) == ([], True), ending

@@ -99,12 +99,12 @@ def test_values_and_rejections_are_the_same_in_every_attempt(world):
         with pytest.raises(Reject, match="declined"):
             item.once("card", decline)
         typed = item.once("typed", lambda: annotated(), returns=Hold)
-        seen.append((typed, item.once("annotated", annotated), item.once("plain", lambda: (annotated(), ""))))
+        seen.append((typed, item.once("annotated", annotated), item.once("plain", lambda: ["1.10", ""])))
         assert item.attempts > 1
 
     seen, declines = [], []
     world(handle).result()
-    assert seen == 2 * [(annotated(), annotated(), [{"amount": "1.10"}, ""])]
+    assert seen == 2 * [(annotated(), annotated(), ["1.10", ""])]
     assert declines == [1]
 
 
@@ -121,7 +121,7 @@ def test_a_late_signal_learns_that_the_timeout_won(world):
 
 
 def test_the_earliest_of_several_signals_wins(world):
-    job = world(lambda item: item.wait_for("go") and Done(item.wait_for_any(["a", "b", "c"])))
+    job = world(lambda item: item.wait_for("go") and Done([*item.wait_for_any(["a", "b", "c"])]))
     for name in ("b", "c", "a", "go"):
         job.signal(name, name.upper())
     assert job.result() == ["b", "B"]
@@ -152,7 +152,9 @@ def test_gather_waits_until_a_required_part_is_redriven(world, request):
     def handle(item):
         if item.part is None:
             parts = (NewItem(n) for n in range(5))
-            return Done([item.gather("a", parts, combine=total, require_success=True), item.gather("b", [])])
+            return Done(
+                [str(item.gather("a", parts, combine=total, require_success=True)), item.gather("b", [])]
+            )
         ran.append(item.part)
         if item.part == 3 and ran.count(3) == 1:
             raise Reject("bug")
@@ -387,7 +389,7 @@ def test_a_gather_beside_a_wait_starts_its_parts():
 
 
 def test_a_wait_accepts_the_longest_names():
-    job = simulated(lambda item: Done(item.wait_for_any(["a" * 256, "b"], timeout=60)))
+    job = simulated(lambda item: Done([*item.wait_for_any(["a" * 256, "b"], timeout=60)]))
     job.reaches("waiting_for_signal")
     job.signal("b", 1)
     assert job.result() == ["b", 1]

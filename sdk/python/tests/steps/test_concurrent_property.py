@@ -147,7 +147,7 @@ def check(seed, crash_at=None, **options):
 
     program, attempts, effects = generate(random.Random(seed), count()), [], []
     unsent = list(signals_of(*program))
-    simulation = Simulation(Worker("jobs", handle, strict="0.6"), **options)
+    simulation = Simulation(Worker("jobs", handle), **options)
     client = simulation.client
     client.put_queue("jobs", keep=600, max_attempts=4, retry_delay=0.001)
     job = client.produce("jobs", 0)

@@ -9,7 +9,6 @@ from worlds import Effects, simulated
 
 from querator import Client, Reject, Worker, current_item
 
-STRICT = {"strict": "0.6"}
 task_groups = pytest.mark.parametrize("fork", ["group", "gather"])
 
 
@@ -54,7 +53,7 @@ def test_a_replay_undoes_every_booking_that_came_before_the_rejection(world):
                 await item.once_async(f"cancel-{name}", effects.step(f"cancel-{name}", *errors))
 
     effects = Effects()
-    world(handle, **STRICT).result()
+    world(handle).result()
     assert effects == ["room", "breakfast", "cancel-room", "cancel-room", "cancel-breakfast"]
 
 
@@ -73,7 +72,7 @@ def test_a_replay_gets_the_same_one_of_two_rejections_first(world):
         await item.once_async("close", effects.step("close", OSError()))
 
     effects = Effects()
-    world(handle, **STRICT).result()
+    world(handle).result()
     assert effects == ["handle-stock", "close", "close"]
 
 
@@ -88,7 +87,7 @@ def test_steps_that_are_numbered_as_earlier_ones_finish_keep_their_numbers(world
         await asyncio.gather(publish("large"), publish("small"))
 
     effects = Effects()
-    world(handle, **STRICT).result()
+    world(handle).result()
     assert effects == ["small", "large", "large"]
 
 
@@ -107,7 +106,7 @@ def test_a_signal_that_comes_after_a_rejection_does_not_overtake_it(fork):
         await item.wait_for_async("go")
 
     effects = Effects()
-    world = simulated(handle, worker_options=STRICT)
+    world = simulated(handle)
     world.reaches("waiting_for_signal")
     world.signal("approval", True)
     world.signal("go", True)
@@ -120,7 +119,7 @@ def test_a_branch_that_raises_does_not_interrupt_the_stored_steps_of_a_replay(fo
     async def handle(item):
         async def check():
             await item.once_async("check", int)
-            if item.attempts > 1:  # As under version 0.6.0, both steps are stored by then.
+            if item.attempts > 1:  # Both steps are stored by then.
                 raise ValueError
 
         try:
@@ -130,7 +129,7 @@ def test_a_branch_that_raises_does_not_interrupt_the_stored_steps_of_a_replay(fo
         raise OSError
 
     effects = Effects()
-    simulated(handle, worker_options=STRICT).result()
+    simulated(handle).result()
     assert effects == ["book", "undo"]
 
 
@@ -151,7 +150,7 @@ def test_a_rejection_does_not_count_beside_the_error_of_a_step(fork):
                     group.create_task(each)
 
     effects = Effects()
-    simulated(handle, worker_options=STRICT).run(None)
+    simulated(handle).run(None)
     assert effects == ["charge", "charge"]
 
 
@@ -161,7 +160,7 @@ def test_nothing_waits_for_a_stored_step_that_a_deploy_has_removed():
         await item.wait_for_async("go")
 
     effects, names = Effects(), "abc"
-    world = simulated(handle, worker_options=STRICT)
+    world = simulated(handle)
     world.reaches("waiting_for_signal")
     names = "cd"
     world.signal("go", True)
@@ -213,7 +212,7 @@ def test_a_job_has_one_request_in_flight_which_its_values_share(url, client, que
     runs, orders, writes = [], [], Writes(lambda: len(runs) == 30)
     client.put_queue(queue, keep=600)
     client.produce(queue, 0)
-    with Client(url, transport=writes) as tapped, Worker(queue, handle, client=tapped, **STRICT):
+    with Client(url, transport=writes) as tapped, Worker(queue, handle, client=tapped):
         until(lambda: len(orders) == 2)
     assert orders[1] == orders[0]
     assert writes.most == 1
@@ -243,7 +242,7 @@ def test_a_signal_that_arrives_during_a_step_does_not_overtake_the_stored_steps(
         jobs[0].signal("approval", False)
 
     effects, jobs = Effects(), []
-    jobs.append(world(handle, **STRICT))
+    jobs.append(world(handle))
     jobs[0].result()
     assert effects == ["cancel-room", "cancel-breakfast"]
 
@@ -260,7 +259,7 @@ def test_a_wait_stores_nothing_until_the_next_step_so_a_rejected_step_can_run_ag
         await item.once_async("ship", lambda: item.once_async("label", int))
 
     effects = Effects()
-    job = world(handle, **STRICT)
+    job = world(handle)
     job.reaches("waiting_for_signal")
     job.signal("approval", True)
     job.signal("review", True)

@@ -2,7 +2,7 @@
 
 import asyncio
 
-from test_concurrent_steps import STRICT, after, refuse, run_all, task_groups
+from test_concurrent_steps import after, refuse, run_all, task_groups
 from worlds import Effects, World, simulated
 
 from querator import Again, Reject, Worker
@@ -41,7 +41,7 @@ def test_steps_that_are_numbered_after_a_signal_keep_their_numbers(world):
         await item.pause_async("rest", 0.05)
 
     effects, jobs = Effects(), []
-    jobs.append(world(handle, **STRICT))
+    jobs.append(world(handle))
     jobs[0].result()
     assert sorted(each.split()[1] for each in effects) == ["page", "scan"]
 
@@ -53,7 +53,7 @@ def test_a_signal_that_came_before_a_step_stays_before_it(world):
         await item.once_async(order, effects.step(order, OSError()))
 
     effects = Effects()
-    job = world(handle, **STRICT)
+    job = world(handle)
     job.signal("scan", True)
     job.signal("start", True)
     job.result()
@@ -80,7 +80,7 @@ def test_a_signal_that_arrives_during_a_rejected_step_does_not_overtake_it(fork)
         await item.pause_async("rest", 1)
 
     effects = Effects()
-    job = simulated(handle, worker_options=STRICT)
+    job = simulated(handle)
     job.result()
     assert effects == ["undo []"]
 
@@ -94,7 +94,7 @@ def test_a_pause_keeps_its_place_on_a_worker_whose_clock_is_behind():
         await item.once_async(order, effects.step(order, OSError()))
 
     effects, attempts = Effects(), []
-    simulated(handle, worker_options=STRICT).result()
+    simulated(handle).result()
     assert effects == ["wait,render", "wait,render"]
     assert attempts == [1, 2]
 
@@ -105,7 +105,7 @@ def test_the_places_are_stored_before_a_gather_sends_its_parts():
         await item.gather_async("parts", [])
 
     orders = []
-    job = simulated(handle, worker_options=STRICT)
+    job = simulated(handle)
     job.signal("scan", True)
     job.result()
     assert orders == ["wait,render", "wait,render"]
@@ -122,7 +122,7 @@ def test_a_loop_keeps_only_the_places_of_its_latest_round_and_its_replays_agree(
         places.append(await item.saved_async(PLACES))
 
     places = []
-    job = simulated(handle, worker_options=STRICT, compare_replays=True)
+    job = simulated(handle, compare_replays=True)
     for number in range(3):
         job.signal(f"scan-{number}", True)
     job.result()
@@ -136,7 +136,7 @@ def test_sequential_waits_store_no_places():
         places.append(await item.saved_async(PLACES))
 
     places = []
-    simulated(handle, worker_options=STRICT).result()
+    simulated(handle).result()
     assert places == [None]
 
 
@@ -154,7 +154,7 @@ def test_a_job_that_was_begun_without_places_finishes_and_repeats_no_step():
     job = World(simulation.client, "jobs", simulation.run)
     job.run(None)
     assert effects == ["c", "a", "b"]
-    simulation.deploy(Worker("jobs", handle, **STRICT))
+    simulation.deploy(Worker("jobs", handle))
     job.signal("go", True)
     job.result()
     assert effects == ["c", "a", "b", "end"]
@@ -168,6 +168,6 @@ def test_a_job_whose_places_do_not_fit_into_their_record_finishes_with_a_warning
         places.extend(await item.saved_async(PLACES))
 
     places = []
-    simulated(handle, worker_options=STRICT).result()
+    simulated(handle).result()
     assert 100 < len(places) < 140
     assert "too many concurrent waits" in caplog.text

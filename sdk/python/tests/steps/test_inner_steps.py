@@ -9,11 +9,6 @@ import pytest
 from worlds import Effects, simulated
 
 from querator import Dead, Reject
-from querator._base.strictness import warn_once
-
-
-def start(handler):
-    return simulated(handler, worker_options={"strict": "0.6"})
 
 
 @pytest.fixture
@@ -42,7 +37,7 @@ def test_a_step_cannot_swallow_an_error_from_an_older_pool(world, pool, has_fall
         item.once("ship", effects.step("ship"))
 
     effects = Effects()
-    world(handle, strict="0.6").result()
+    world(handle).result()
     assert effects == ["card", "card", "ship"]
 
 
@@ -57,7 +52,7 @@ def test_a_job_cannot_complete_without_a_step_whose_error_stayed_in_a_future(poo
             card()
 
     effects, is_repaired = Effects(), False
-    job = start(handle)
+    job = simulated(handle)
     with pytest.raises(Dead, match=r"'card' has failed .* 'pay' was stored without it.*copy_context"):
         job.result()
     is_repaired = True
@@ -76,7 +71,7 @@ def test_a_round_cannot_end_without_such_a_step():
         item.loop("instalments", instalment, 0)
 
     with pytest.raises(Dead, match="card' has failed and has not run again"):
-        start(handle).result()
+        simulated(handle).result()
 
 
 def test_a_step_beside_a_failed_one_in_a_pool_runs_once(pool):
@@ -95,7 +90,7 @@ def test_a_step_beside_a_failed_one_in_a_pool_runs_once(pool):
         mailed.result()
 
     effects, is_charging = Effects(), threading.Event()
-    start(handle).result()
+    simulated(handle).result()
     assert effects == ["card", "mail", "mail"]
 
 
@@ -107,7 +102,7 @@ def test_a_handler_recovers_from_the_last_error_in_an_older_pool(pool):
             item.once("invoice", effects.step("invoice"))
 
     effects = Effects()
-    start(handle).result()
+    simulated(handle).result()
     assert effects == ["invoice"]
 
 
@@ -126,7 +121,7 @@ def test_a_step_waits_for_its_running_inner_steps():
         await item.once_async("ship", effects.step("ship"))
 
     effects = Effects()
-    start(handle).result()
+    simulated(handle).result()
     assert effects == ["coupon", "card", "card", "ship"]
 
 
@@ -140,7 +135,7 @@ def test_a_job_cannot_complete_without_an_inner_step_that_started_late():
         await asyncio.gather(*started)
 
     with pytest.raises(Dead, match="'card' has failed and has not run again"):
-        start(handle).result()
+        simulated(handle).result()
 
 
 @pytest.mark.filterwarnings("ignore:coroutine .* was never awaited")
@@ -154,7 +149,7 @@ def test_a_redrive_runs_an_inner_step_whose_await_was_forgotten():
         await item.once_async("pay", pay)
 
     effects, is_repaired = Effects(), False
-    job = start(handle)
+    job = simulated(handle)
     with pytest.raises(Dead, match="'card' was never awaited"):
         job.result()
     is_repaired = True
@@ -176,7 +171,7 @@ def test_no_fallback_follows_a_cancelled_inner_step_while_the_attempt_is_failing
 
     effects = Effects()
     with pytest.raises(Dead, match="'card' was interrupted"):
-        start(handle).result()
+        simulated(handle).result()
     assert "invoice" not in effects
 
 
@@ -196,7 +191,7 @@ def test_a_task_group_inside_a_step_lets_its_other_steps_finish(error, attempts)
         await item.once_async("book", book)
 
     effects = Effects()
-    start(handle).result()
+    simulated(handle).result()
     assert effects == ["hotel", "card"] + ([] if isinstance(error, Reject) else ["card"])
 
 
@@ -209,17 +204,4 @@ def test_a_step_in_a_pool_cannot_hide_an_error_that_stayed_in_a_future(pool):
             other.submit(item.once, "pay", pay).result()
 
     with pytest.raises(Dead, match=r"'card' has failed .* 'pay' was stored without it"):
-        start(handle).result()
-
-
-def test_an_earlier_mode_warns_of_a_caught_inner_error(caplog):
-    def handle(item):
-        def pay():
-            with suppress(ZeroDivisionError):
-                item.once("card", lambda: 1 / 0)
-
-        item.once("pay", pay)
-
-    warn_once.cache_clear()
-    simulated(handle).result()
-    assert "after the error of an inner step" in caplog.text
+        simulated(handle).result()

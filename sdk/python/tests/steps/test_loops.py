@@ -9,6 +9,7 @@ import pytest
 from worlds import Effects, simulated
 
 from querator import Again, Dead, Done, NewItem, Reject
+from querator._steps.replay_order import IDLE_TURNS
 from querator.testing import run_item
 
 
@@ -161,12 +162,17 @@ def state_outside_the_loop(item):
 
 
 async def race(item):
-    async def quote(name):
-        await item.once_async(name, int)
-        finished.append(name)
+    async def quote():
+        await item.once_async("a", int)
+        finished.append("a")
+
+    async def timer():
+        for _ in range(IDLE_TURNS + 4):  # It loses against the step, unless a replay delays that step.
+            await asyncio.sleep(0)
+        finished.append("b")
 
     finished = []
-    await asyncio.gather(quote("a"), quote("b"))
+    await asyncio.gather(quote(), timer())
     await item.once_async(f"book-{finished[0]}", int)
     await item.pause_async("nap", 1)
 
@@ -187,12 +193,11 @@ def test_the_comparison_finds_a_replay_that_differs(handler, message):
         simulated(handler, compare_replays=True).result()
 
 
-def test_the_comparison_accepts_a_cursor_inside_a_step_and_a_last_caught_error():
+def test_the_comparison_accepts_a_cursor_inside_a_step_and_a_retried_step():
     def handle(item):
         item.once("train", lambda: item.save("epoch", 3))
-        with suppress(OSError):
-            item.once(f"publish-{item.saved('epoch')}", effects.step("publish", OSError()))
+        item.once(f"publish-{item.saved('epoch')}", effects.step("publish", OSError()))
 
     effects = Effects()
     simulated(handle, compare_replays=True).result()
-    assert effects == ["publish"]
+    assert effects == ["publish"] * 2

@@ -1,7 +1,6 @@
 """Random workflows have the same effects as their function has when it runs straight through.
 
-`SEED` and `PROGRAMS` select other programs. With an older SDK on `PYTHONPATH`, the programs use only the
-features that it has.
+`SEED` and `PROGRAMS` select other programs.
 """
 
 import asyncio
@@ -25,17 +24,16 @@ from querator.testing import Simulation
 SEED = int(os.environ.get("SEED", 0))
 PROGRAMS = int(os.environ.get("PROGRAMS", 12))
 SEEDS_THAT_FOUND_BUGS = [119]
-HAS_LOOPS = hasattr(querator, "Again")
 
 styles = pytest.mark.parametrize("style", ["threads", "asyncio"])
 
 
-def generate(rng, names, depth=0, may_loop=HAS_LOOPS):
+def generate(rng, names, depth=0, may_loop=True):
     """A program is a list of operations, each with a kind, a name, a number and the programs inside it."""
-    kinds = ["step", "flaky", "pause", "signal", "timeout", "gather"] + ["nap"] * HAS_LOOPS
+    kinds = ["step", "flaky", "pause", "signal", "timeout", "gather", "nap"]
     if depth < 2:
         kinds += ["fallback", "fallback", "retry", "reject", "for", "parallel"]
-        kinds += ["attempts"] * HAS_LOOPS + ["loop", "loop"] * may_loop
+        kinds += ["attempts"] + ["loop", "loop"] * may_loop
     program = []
     for kind in rng.choices(kinds, k=rng.randint(1, 2) if depth else 3):
         blocks = {"parallel": 2}.get(kind, kind in ("fallback", "retry", "reject", "for", "attempts", "loop"))
@@ -48,15 +46,13 @@ def generate(rng, names, depth=0, may_loop=HAS_LOOPS):
 class Straight:
     """The model: an item without checkpoints, whose waits end at once.
 
-    Without `catches_errors`, a step is retried until it succeeds, and no `except` block has an effect.
+    A step is retried until it succeeds, and no `except` block has an effect.
     """
 
-    def __init__(self, effects, catches_errors):
-        self.effects, self.signals, self.catches_errors = effects, [], catches_errors
+    def __init__(self, effects):
+        self.effects, self.signals = effects, []
 
     def once(self, name, function, attempts=None):
-        if self.catches_errors and not attempts and not name.startswith("flaky"):
-            return function()
         for _ in range(attempts or 4):
             with suppress(Declined):
                 return function()
@@ -169,7 +165,7 @@ class Interpreter:
         return await self.call("loop", name, function, [])
 
 
-def simulate(program, style, signals, mode=None, **options):
+def simulate(program, style, signals, **options):
     """Returns the effects, and the job's result or error."""
 
     async def handle(item):
@@ -180,7 +176,7 @@ def simulate(program, style, signals, mode=None, **options):
 
     effects = []
     handler = handle if style == "asyncio" else lambda item: finish(handle(item))
-    simulation = Simulation(Worker("jobs", handler, **mode or {}), **options)
+    simulation = Simulation(Worker("jobs", handler), **options)
     client = simulation.client
     client.put_queue("jobs", keep=600, max_attempts=1000, retry_delay_max=1)
     job = client.produce("jobs", 0)
@@ -193,8 +189,8 @@ def simulate(program, style, signals, mode=None, **options):
     return effects, client.result("jobs", job.id) if found.status == "completed" else found.error
 
 
-def run_straight(program, catches_errors=True):
-    item = Straight(effects := [], catches_errors)
+def run_straight(program):
+    item = Straight(effects := [])
     return effects, finish(Interpreter(item, "threads", effects).block(program)), item.signals
 
 
@@ -204,14 +200,13 @@ def quiet(caplog):
 
 
 @styles
-@pytest.mark.parametrize("mode", [{}, {"strict": "0.6"}], ids=["earlier", "0.6"])
-def test_replays_do_not_change_the_effects(style, mode):
+def test_replays_do_not_change_the_effects(style):
     for seed in [*range(SEED, SEED + PROGRAMS), *SEEDS_THAT_FOUND_BUGS]:
         program = generate(random.Random(seed), count())
-        expected, result, signals = run_straight(program, catches_errors=not mode)
+        expected, result, signals = run_straight(program)
         order = Counter if "parallel" in str(program) else list
-        for options in {"compare_replays": True} if HAS_LOOPS else {}, {"crash_after_steps": True}:
-            effects, ending = simulate(program, style, signals, mode, **options)
+        for options in {"compare_replays": True}, {"crash_after_steps": True}:
+            effects, ending = simulate(program, style, signals, **options)
             assert (order(effects), ending) == (order(expected), result), f"SEED={seed} {options} {program}"
 
 

@@ -41,7 +41,7 @@ def order(request):
             raise
 
     handler = handle if request.param == "asyncio" else lambda item: finish(handle(item))
-    job = simulated(handler, worker_options={"strict": "0.6"})
+    job = simulated(handler)
     job.effects = Effects()
     job.signal("approval", {"by": "ada"})
     return job
@@ -68,7 +68,7 @@ def test_a_new_signal_of_the_wrong_type_raises(order):
 def test_a_worker_only_warns_if_the_job_has_no_record_that_its_signal_has_fitted(order, caplog, monkeypatch):
     order.wanted = Before
     with monkeypatch.context() as patch:
-        patch.setattr(waits, "accept", lambda *_: None)  # Version 0.6.0 stores no such record.
+        patch.setattr(waits, "accept", lambda *_: None)  # Stored jobs can lack this record.
         order.reaches("waiting_for_signal")
     order.wanted = After
     order.signal("shipped", True)
@@ -96,10 +96,10 @@ def test_a_job_without_a_record_of_its_signal_finishes_its_compensation(is_neste
             item.wait_for("corrected")
 
     effects = Effects()
-    job = simulated(handle, crashes=False, worker_options={"strict": "0.6"})
+    job = simulated(handle, crashes=False)
     job.signal("approval", "yes")
     with monkeypatch.context() as patch:
-        patch.setattr(waits, "refuse", lambda *_: None)  # Version 0.6.0 only raises.
+        patch.setattr(waits, "refuse", lambda *_: None)
         job.run(1)
     assert "notify" in effects
     job.signal("corrected", True)
@@ -113,7 +113,7 @@ def test_concurrent_steps_after_a_signal_start_in_the_order_of_their_calls():
         await asyncio.gather(*(item.once_async(name, effects.step(name)) for name in "abc"))
 
     effects = Effects()
-    job = simulated(handle, crashes=False, worker_options={"strict": "0.6"})
+    job = simulated(handle, crashes=False)
     job.signal("approval", True)
     job.result()
     assert effects == ["a", "b", "c"]

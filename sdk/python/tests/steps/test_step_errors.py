@@ -1,6 +1,7 @@
-"""The errors of steps in 0.6, where Python has more cases than tests/replay.json."""
+"""The errors of steps, where Python has more cases than tests/replay.json."""
 
 import asyncio
+import functools
 import threading
 from concurrent.futures import ThreadPoolExecutor, wait
 from contextlib import contextmanager, suppress
@@ -9,24 +10,18 @@ from dataclasses import dataclass
 import pytest
 from worlds import Effects, simulated
 
-from querator import Dead, Done, NewItem, Reject, RetryLater, Tasks, Worker, current_item
-from querator._base.strictness import warn_once
+from querator import Dead, Done, NewItem, Reject, RetryLater, Tasks, Worker, current_item, outbox_row
 from querator.testing import Simulation, run_item
 
 
-def attempt(handler):
-    return run_item(Worker("jobs", handler, strict="0.6"), 0)
-
-
-@pytest.mark.parametrize("strict", ["0.7", "0.5", 0.6, "", None, 1])
-def test_an_unknown_strictness_is_refused(strict):
-    for make in (Tasks, Worker):
-        with pytest.raises(TypeError, match=r'"0\.6"'):
-            make("jobs", strict=strict)
+@pytest.mark.parametrize("make", [Tasks, Worker, functools.partial(outbox_row, payload=1)])
+def test_the_removed_option_strict_is_refused(make):
+    with pytest.raises(TypeError, match=r"unexpected keyword argument 'strict'$"):
+        make("jobs", strict=True)
 
 
 def test_a_caught_error_is_the_handlers_own_for_retry_on_and_middleware(caplog):
-    tasks, error, seen = Tasks("jobs", strict="0.6"), KeyError("bill"), []
+    tasks, error, seen = Tasks("jobs"), KeyError("bill"), []
 
     @contextmanager
     def watch(item):
@@ -47,16 +42,6 @@ def test_a_caught_error_is_the_handlers_own_for_retry_on_and_middleware(caplog):
     assert "give the step attempts and catch Reject" in caplog.text
 
 
-def test_an_earlier_mode_recommends_the_new_one_once(caplog):
-    def handle(item):
-        with suppress(OSError):
-            item.once("mail", Effects().step("mail", OSError()))
-
-    warn_once.cache_clear()
-    assert [run_item(handle, 0).action for _ in range(2)] == ["complete"] * 2
-    assert ['use strict="0.6"' in each for each in caplog.messages] == [True]
-
-
 def test_optional_steps_get_all_their_attempts(world):
     def handle(item):
         for name in "abcde":
@@ -65,7 +50,7 @@ def test_optional_steps_get_all_their_attempts(world):
         return Done(item.attempts)
 
     effects = Effects()
-    assert world(handle, strict="0.6").result() == 1
+    assert world(handle).result() == 1
     assert "".join(effects) == "aabbccddee"
 
 
@@ -74,7 +59,7 @@ def test_optional_steps_get_all_their_attempts(world):
     [({}, OSError(), [10, 20, 25]), ({"retry_delay": 2}, OSError(), [2, 4, 8]), ({}, RetryLater(7), [7] * 3)],
 )
 def test_a_step_follows_the_back_off(options, error, delays):
-    tasks, times = Tasks("jobs", keep=600, retry_delay=10, retry_delay_max=25, strict="0.6"), []
+    tasks, times = Tasks("jobs", keep=600, retry_delay=10, retry_delay_max=25), []
 
     def fail():
         times.append(current_item()._attempt.clock())
@@ -96,7 +81,7 @@ def test_no_fallback_follows_a_cancelled_step(attempts):
             await item.once_async("invoice", effects.step("invoice"))
 
     effects = Effects()
-    verdict = attempt(handle)
+    verdict = run_item(handle, 0)
     assert (verdict.action, effects) == ("retry", [])
     assert "put a timeout or a race inside" in verdict.error
 
@@ -118,14 +103,14 @@ def test_a_task_group_does_not_cancel_the_steps_beside_a_failed_one(attempts, ca
             group.create_task(item.once_async("card", effects.step("card", OSError()), attempts=attempts))
 
     effects = Effects()
-    simulated(handle, worker_options={"strict": "0.6"}).result()
+    simulated(handle).result()
     assert effects == ["slow", "card", "inner", "next", "card"]
     assert "tried to continue" not in caplog.text
 
 
 def test_the_log_names_a_failed_step_that_has_no_attempts(caplog):
     invoice = Effects().step("invoice", OSError())
-    simulated(lambda item: item.once("invoice", invoice), worker_options={"strict": "0.6"}).result()
+    simulated(lambda item: item.once("invoice", invoice)).result()
     assert any("error of a step" in line and "invoice" in line for line in caplog.messages)
 
 
@@ -137,7 +122,7 @@ def test_a_task_group_can_wait_and_gather(world, caplog):
                 for name in "ab":
                     group.create_task(item.gather_async(name, [NewItem(0)]))
 
-    world(handle, strict="0.6").result()
+    world(handle).result()
     assert "handler failed" not in caplog.text
 
 
@@ -153,7 +138,7 @@ def test_a_thread_that_a_step_starts_belongs_to_that_step(world):
             return Done(rejection.failure.type)
 
     effects = Effects()
-    assert (world(handle, strict="0.6").result(), effects) == ("KeyError", ["inner"] * 4)
+    assert (world(handle).result(), effects) == ("KeyError", ["inner"] * 4)
 
 
 def test_an_error_in_a_thread_that_nobody_joins_fails_the_attempt():
@@ -167,7 +152,7 @@ def test_an_error_in_a_thread_that_nobody_joins_fails_the_attempt():
 
     started = threading.Event()
     with ThreadPoolExecutor(1) as pool:
-        assert attempt(handle).error == "OSError: declined"
+        assert run_item(handle, 0).error == "OSError: declined"
 
 
 @pytest.mark.filterwarnings("ignore:coroutine .* was never awaited")
@@ -182,7 +167,7 @@ def test_a_forgotten_await_rejects_the_job(forget, continues):
             await item.once_async("ship", effects.step("ship"))
 
     effects = Effects()
-    verdict = attempt(handle)
+    verdict = run_item(handle, 0)
     assert (verdict.action, "'a' was never awaited" in verdict.error, effects) == ("reject", True, [])
 
 
@@ -192,7 +177,7 @@ def test_a_rejection_that_nobody_has_looked_at_rejects_the_job(looks, action):
         task = asyncio.create_task(item.once_async("card", Effects().step("card", Reject("declined"))))
         await (asyncio.gather(task, return_exceptions=True) if looks else asyncio.wait([task]))
 
-    assert attempt(handle).action == action
+    assert run_item(handle, 0).action == action
 
 
 def test_replays_are_compared_after_a_handler_has_rejected_in_place_of_an_error():
@@ -203,7 +188,7 @@ def test_replays_are_compared_after_a_handler_has_rejected_in_place_of_an_error(
             raise Reject("given up") from error
 
     with pytest.raises(Dead, match="given up"):
-        simulated(handle, worker_options={"strict": "0.6"}, compare_replays=True).result()
+        simulated(handle, compare_replays=True).result()
 
 
 def test_a_subclass_of_reject_keeps_its_own_failure():
@@ -226,7 +211,7 @@ def test_the_longest_delay_of_concurrent_steps_applies():
             *(item.once_async(f"s{n}", lambda n=n: fail(n), attempts=2) for n in (1, 600, 2))
         )
 
-    assert attempt(handle).delay == 600
+    assert run_item(handle, 0).delay == 600
 
 
 def test_a_handler_recovers_from_a_rejection_in_a_task_group():
@@ -244,11 +229,43 @@ def test_a_handler_recovers_from_a_rejection_in_a_task_group():
             await item.once_async("undo", effects.step("undo"))
 
     effects = Effects()
-    simulated(handle, worker_options={"strict": "0.6"}).result()
+    simulated(handle).result()
     assert effects == ["card", "hotel", "undo"]
 
 
 def test_a_plain_function_that_wraps_an_async_handler_fails_with_the_error_of_its_step(world):
-    job = world(lambda item: item.once_async("card", lambda: 1 / 0), strict="0.6")
+    job = world(lambda item: item.once_async("card", lambda: 1 / 0))
     with pytest.raises(Dead, match=r"\(attempts\): ZeroDivisionError"):
         job.result()
+
+
+def test_the_last_attempt_of_a_step_is_a_rejection(world):
+    def handle(item):
+        try:
+            item.once("charge", effects.step("charge", *[OSError("down")] * 9), attempts=5)
+        except Exception as error:
+            item.once("release", effects.step("release"))
+            return Done([type(error) is Reject, str(error)])
+
+    effects = Effects()
+    assert world(handle).result() == [True, "the step 'charge' failed after 5 attempts: OSError: down"]
+    assert effects == ["charge"] * 5 + ["release"]
+
+
+def test_an_uncaught_error_just_before_a_concurrent_wait_is_retried():
+    async def handle(item):
+        await asyncio.gather(item.once_async("ask", effects.step("ask", OSError())), item.wait_for_async("a"))
+
+    effects = Effects()
+    simulated(handle).reaches("waiting_for_signal")
+    assert effects == ["ask", "ask"]
+
+
+@pytest.mark.parametrize(("message", "advice"), [(None, "a retry resumes"), ("", "clean up without a step")])
+def test_the_log_advises_a_cleanup_only_after_a_cancel(caplog, message, advice):
+    def handle(item):
+        item.cancel_message, item.cancelled = message, "lease-lost"
+        item.once("next", list)
+
+    run_item(handle, 0)
+    assert advice in caplog.text

@@ -11,31 +11,28 @@ from querator import Dead, Done, Job, NewItem, Tasks, Worker, current_item
 from querator.testing import Simulation, run_item
 
 
-def run_task(function, strict, **options):
-    tasks = Tasks("orders", keep=600, strict=strict)
+def run_task(function, **options):
+    tasks = Tasks("orders", keep=600)
     task = tasks.task(name="order")(lambda: function(current_item()))
     return run_item(tasks, task.item(), **options)
 
 
-def test_a_boolean_default_admits_only_booleans(caplog):
+def test_a_boolean_default_admits_only_booleans():
     def approve(item):
         return item.wait_for("consent", default=False)
 
-    assert "cannot decode the signal" in run_task(approve, True, signals={"consent": "False"}).error
-    assert run_task(approve, False, signals={"consent": "False"}).output == Done("False")
-    assert "is not a boolean" in caplog.text
+    assert "cannot decode the signal" in run_task(approve, signals={"consent": "False"}).error
 
 
-def test_strict_mode_applies_an_annotation_or_refuses_the_step():
+def test_an_annotation_is_applied_or_refuses_the_step():
     def names() -> dict[int, str]:
         return {1: "one"}
 
     def unsupported() -> complex:
         pytest.fail("ran")
 
-    assert run_task(lambda item: list(item.once("a", names)), True).output == Done([1])
-    assert run_task(lambda item: list(item.once("a", names)), False).output == Done(["1"])
-    verdict = run_task(lambda item: item.once("a", unsupported), True)
+    assert run_task(lambda item: list(item.once("a", names))).output == Done([1])
+    verdict = run_task(lambda item: item.once("a", unsupported))
     assert (verdict.action, "cannot be applied" in verdict.error) == ("reject", True)
 
 
@@ -57,7 +54,7 @@ def test_a_step_whose_value_does_not_fit_is_neither_undone_nor_repeated():
 
 
 def test_a_step_returns_the_handles_of_jobs():
-    tasks = Tasks("orders", keep=600, strict=True)
+    tasks = Tasks("orders", keep=600)
 
     @tasks.task
     def price() -> Decimal:
@@ -89,7 +86,7 @@ class Receipt:
 
 
 def test_a_step_returns_a_handle_inside_a_dataclass():
-    tasks = Tasks("orders", keep=600, strict=True)
+    tasks = Tasks("orders", keep=600)
     mail = tasks.task(name="mail")(lambda: "sent")
 
     def bill() -> Receipt:
@@ -98,18 +95,17 @@ def test_a_step_returns_a_handle_inside_a_dataclass():
     @tasks.task
     def order():
         once = current_item().once
-        values[:] = once("a", lambda: bill()), once("b", bill), once("c", lambda: bill(), returns=Receipt)
+        values[:] = once("b", bill), once("c", lambda: bill(), returns=Receipt)
 
     values = []
     with Simulation(tasks, crash_after_steps=True) as simulation:
         job = order.enqueue()
         simulation.run()
         job.result()
-        plain, *typed = values
-        assert plain["mail"].result() == "sent"
-        for each in typed:
+        assert len(values) == 2
+        for each in values:
             assert (each.total, each.signature, each.mail.result()) == (Decimal("1.10"), b"\xff", "sent")
-        assert len(simulation.fake.items("orders")) == 4
+        assert len(simulation.fake.items("orders")) == 3
 
 
 def test_a_step_and_a_gather_can_have_a_mebibyte(world):

@@ -10,7 +10,7 @@ WARNING = "continued without reaching a stored step"
 
 
 def unreached_of(world, handler):
-    job = world(handler, strict="0.6")
+    job = world(handler)
     job.result()
     records = job.client.call("queue.checkpoints", {"queue_name": job.queue, "id": job.id})["items"]
     return [json.loads(each["value"]) for each in records if each["name"] == "querator:unreached"]
@@ -54,5 +54,5 @@ def test_inner_steps_saved_values_waits_and_finished_rounds_are_not_named(world,
         item.wait_for("approval", 0.05, False)
         item.loop("rounds", run_round, 0)
 
-    world(handle, strict="0.6").result()
+    world(handle).result()
     assert WARNING not in caplog.text

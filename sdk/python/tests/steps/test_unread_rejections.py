@@ -40,7 +40,7 @@ def test_no_step_follows_a_rejection_that_nobody_can_read(world, start):
 
     effects = Effects()
     with pytest.raises(Dead, match=UNREAD):
-        world(handle, strict="0.6").result()
+        world(handle).result()
     assert effects == []
 
 
@@ -51,7 +51,7 @@ def test_a_future_that_is_kept_must_be_read_before_its_caller_returns(place):
 
     futures = []
     with pytest.raises(Dead, match=UNREAD):
-        simulated(handle, worker_options={"strict": "0.6"}).result()
+        simulated(handle).result()
 
 
 def reads_later(item, pool):
@@ -85,13 +85,5 @@ def test_a_handler_recovers_from_a_rejection_that_it_has_seen(place, read):
         item.once("invoice", effects.step("invoice"))
 
     effects = Effects()
-    simulated(lambda item: PLACES[place](item, work), worker_options={"strict": "0.6"}).result()
+    simulated(lambda item: PLACES[place](item, work)).result()
     assert effects == ["invoice"]
-
-
-def test_an_earlier_mode_only_warns(caplog):
-    def handle(item):
-        in_pool(item)
-
-    simulated(handle).result()
-    assert "nobody has read the rejection" in caplog.text

@@ -9,8 +9,6 @@ from worlds import Effects, simulated
 
 from querator import Reject
 
-STRICT = {"strict": "0.6"}
-
 
 async def first_of_wait(tasks):
     return (await asyncio.wait(tasks, return_when=asyncio.FIRST_COMPLETED))[0].pop().result()
@@ -38,7 +36,7 @@ def racing(first_of, winner, effects, cancels=False):
 @pytest.mark.parametrize("winner", ["deadline", "refusal"])
 def test_a_race_that_leaves_its_loser_behind_is_refused(world, first_of, winner):
     effects = Effects()
-    job = world(racing(first_of, winner, effects), **STRICT)
+    job = world(racing(first_of, winner, effects))
     job.signal("refusal", False)
     job.run(None)
     until(lambda: job.client.find(job.queue, job.id).status == "dead")
@@ -51,7 +49,7 @@ def test_a_race_that_leaves_its_loser_behind_is_refused(world, first_of, winner)
 @pytest.mark.parametrize("winner", ["deadline", "refusal"])
 def test_a_race_that_cancels_its_loser_keeps_its_winner(world, first_of, winner):
     effects = Effects()
-    job = world(racing(first_of, winner, effects, cancels=True), **STRICT)
+    job = world(racing(first_of, winner, effects, cancels=True))
     job.signal("refusal", False)
     job.run(1)
     until(lambda: effects)
@@ -79,7 +77,7 @@ def test_a_pool_that_cancels_its_waits_after_a_rejection_compensates(world, refu
             await item.once_async("undo", effects.step("undo"))
 
     effects = Effects()
-    world(handle, **STRICT).result()
+    world(handle).result()
     assert effects == ["undo"]
 
 
@@ -96,7 +94,7 @@ def test_waits_that_all_get_to_their_end_are_no_race():
                 each.cancel()
 
     effects = Effects()
-    job = simulated(handle, worker_options=STRICT)
+    job = simulated(handle)
     for name in "ba":
         job.reaches("waiting_for_signal")
         job.signal(name, name)
@@ -126,5 +124,5 @@ def test_a_wait_that_is_cancelled_after_an_error_is_no_race(fork):
             await item.once_async("release", effects.step("release"))
 
     effects = Effects()
-    simulated(handle, worker_options=STRICT).result()
+    simulated(handle).result()
     assert effects == ["release"]

@@ -73,7 +73,7 @@ def test_the_handler_gets_the_failure_the_arguments_and_the_steps(shop, reason):
     @shop.tasks.task
     def order(hold: Hold, note: str = "none") -> None:
         item = current_item()
-        item.once("reserve", lambda: hold)
+        item.once("reserve", lambda: hold, returns=Hold)
         item.once("mail", lambda: None)
         if reason == "cancelled":
             item.wait_for("approval")

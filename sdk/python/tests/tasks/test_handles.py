@@ -7,17 +7,12 @@ import pytest
 from support import output_of, running, until
 
 from querator import Reject, Tasks, current_item
-from querator._base.strictness import warn_once
-
-
-def two_tasks(client, queue, strict):
-    client.put_queue(queue, keep=600)
-    tasks = Tasks(queue, client=client, strict=strict)
-    return tasks, *(tasks.task(name=name)(lambda: 7) for name in ("purge", "welcome"))
 
 
 def test_a_handle_refuses_the_alias_of_another_task(client, queue):
-    tasks, purge, welcome = two_tasks(client, queue, "0.6")
+    client.put_queue(queue, keep=600)
+    tasks = Tasks(queue, client=client)
+    purge, welcome = (tasks.task(name=name)(lambda: 7) for name in ("purge", "welcome"))
     welcome.using(alias="ada", delay=600).enqueue()
     calls = {"cancel": (), "signal": ("go",), "reschedule": (0,), "status": (), "phase": (), "result": (0,)}
     wrong, right = purge.job(alias="ada"), welcome.job(alias="ada")
@@ -37,17 +32,6 @@ def test_a_handle_refuses_the_alias_of_another_task(client, queue):
         assert right.result(60) == tasks.job(alias="ada").result(60) == 7
     with pytest.raises(LookupError):
         wrong.result(60)
-
-
-@pytest.mark.parametrize(
-    "works", [lambda job: job.cancel() == "cancelled", lambda job: job.signal("go").created]
-)
-def test_an_earlier_mode_warns_of_the_alias_of_another_task(client, queue, caplog, works):
-    _, purge, welcome = two_tasks(client, queue, True)
-    welcome.using(alias="ada").enqueue()
-    warn_once.cache_clear()
-    assert works(purge.job(alias="ada"))
-    assert "give each task its own aliases" in caplog.text
 
 
 def test_a_failure_handler_reads_signals_apart_from_steps(make_tasks, caplog):
@@ -76,7 +60,7 @@ import multiprocessing, os
 from concurrent.futures import ProcessPoolExecutor
 from querator import Reject, Tasks, current_item
 
-tasks = Tasks(os.environ["QUEUE"], strict="0.6")
+tasks = Tasks(os.environ["QUEUE"])
 
 @tasks.task
 def square(number: int) -> int:

@@ -30,7 +30,7 @@ def test_batches_the_due_jobs_with_one_of_each_group_and_bisects(is_async):
 def test_a_strict_worker_rejects_an_undecodable_job():
     def store(items: list[Item[int]]): ...
 
-    simulation = Simulation(Worker("q", store, batch_size=3, strict="0.6"))
+    simulation = Simulation(Worker("q", store, batch_size=3))
     jobs = simulation.client.produce_all("q", map(NewItem, [1, "x"]))
     simulation.run()
     assert [simulation.client.find("q", each.id).status for each in jobs] == ["completed", "dead"]

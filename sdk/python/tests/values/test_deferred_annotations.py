@@ -117,19 +117,18 @@ def test_import_module_registers_tasks_although_all_imports_are_lazy(tmp_path):
 def test_only_the_value_of_a_step_needs_a_known_type():
     def due(session: Session) -> date: ...
 
-    assert return_type(due, strict=True) is return_type(functools.partial(due, None), strict=True) is date
+    assert return_type(due) is return_type(functools.partial(due, None)) is date
     with pytest.raises(TypeError, match="Session"):
-        argument_type(due, strict=True)
+        argument_type(due)
 
 
-@pytest.mark.parametrize("strict", [False, True, "0.6"])
-def test_a_cached_function_keeps_the_type_of_its_step(strict):
+def test_a_cached_function_keeps_the_type_of_its_step():
     @functools.cache
     def due() -> date:
         return DAY
 
     seen = []
-    simulated(lambda item: seen.append(item.once("due", due)), worker_options={"strict": strict}).result()
+    simulated(lambda item: seen.append(item.once("due", due))).result()
     assert seen == [DAY]
 
 

@@ -15,9 +15,8 @@ class Size(StrEnum):
     SMALL = "small"
 
 
-@pytest.mark.parametrize("strict", [False, True, "0.6"])
-def test_its_keys_and_values_follow_the_declared_types(strict):
-    tasks, seen = Tasks("shop", strict=strict), []
+def test_its_keys_and_values_follow_the_declared_types():
+    tasks, seen = Tasks("shop"), []
 
     @tasks.task
     def store(scans: Mapping[date, bytes]):
@@ -28,7 +27,7 @@ def test_its_keys_and_values_follow_the_declared_types(strict):
 
 
 def test_a_value_that_would_arrive_changed_is_refused_with_its_path():
-    @Tasks("shop", strict="0.6").task
+    @Tasks("shop").task
     def store(fields): ...
 
     with pytest.raises(TypeError, match=r"fields\.size would not arrive as it was sent"):
@@ -44,7 +43,7 @@ def test_a_loop_without_a_type_erases_only_the_fields_that_it_knows(known, statu
         return Again(frozendict(id=1))
 
     def worker(initial):
-        return Worker("jobs", lambda item: Done(item.loop("a", body, initial)), strict="0.6")
+        return Worker("jobs", lambda item: Done(item.loop("a", body, initial)))
 
     simulation = Simulation(worker({"id": 0, "refunded": True}))
     job = simulation.client.produce("jobs", 0)
@@ -60,13 +59,12 @@ def test_a_step_can_return_the_handle_of_a_job_in_it():
         seen.append(item.once("start", lambda: frozendict(job=tasks.job("17")))["job"].id)
 
     tasks, seen = Tasks("shop"), []
-    simulated(handle, worker_options={"strict": "0.6"}).result()
+    simulated(handle).result()
     assert seen == ["17"]
 
 
-@pytest.mark.parametrize("strict", [False, True, "0.6"])
-def test_it_can_be_the_declared_type(strict):
-    tasks = Tasks("shop", keep=60, strict=strict)
+def test_it_can_be_the_declared_type():
+    tasks = Tasks("shop", keep=60)
 
     @tasks.task
     def count(stock: frozendict[str, int], days: frozendict[date, Size] | None) -> frozendict[str, int]:

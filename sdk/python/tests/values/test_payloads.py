@@ -245,14 +245,13 @@ def test_a_union_with_decimal_keeps_the_type_of_a_number(wanted, value):
     assert repr(decode(to_json(value).encode(), "json", wanted)) == repr(value)
 
 
-@pytest.mark.parametrize("strict", [False, True, "0.6"])
 @pytest.mark.parametrize("payload", [{"n": 1}, {"n": "1"}, {}, {"n": 1, "other": 2}, [1], None])
-def test_the_short_way_for_flat_records_changes_no_outcome(strict, payload):
+def test_the_short_way_for_flat_records_changes_no_outcome(payload):
     @dataclass
     class Flat:
         n: int
 
     seen = []
-    short, long = (Worker("q", typed(Flat, seen), strict=strict, retired=each) for each in ([], ["unused"]))
+    short, long = (Worker("q", typed(Flat, seen), retired=each) for each in ([], ["unused"]))
     assert run_item(short, payload) == run_item(long, payload)
     assert seen in ([], [Flat(1)] * 2)

@@ -18,7 +18,6 @@ from pydantic import BaseModel, ConfigDict, Field
 from support import error_of, until
 
 from querator import Again, Client, Done, Item, Reject, Tasks, Worker, current_item
-from querator._base.strictness import warn_once
 from querator.testing import Simulation, run_item
 
 SEED = int(os.environ.get("SEED", 0))
@@ -56,9 +55,9 @@ def changed(value, **attributes):
     return value
 
 
-def send(route, wanted, value, strict="0.6", **options):
+def send(route, wanted, value, **options):
     """Returns a list with the value that has arrived in a replay, or the text of the refusal."""
-    tasks, arrived = Tasks("jobs", keep=600, strict=strict), []
+    tasks, arrived = Tasks("jobs", keep=600), []
 
     def argument(value: wanted):
         arrived[:] = [value]
@@ -108,11 +107,8 @@ def send(route, wanted, value, strict="0.6", **options):
         (list[datetime], [BERLIN], "[0]"),
     ],
 )
-def test_a_value_that_would_change_is_refused_with_its_path(route, wanted, value, path, caplog):
+def test_a_value_that_would_change_is_refused_with_its_path(route, wanted, value, path):
     assert f"{path} would not arrive as it was sent" in send(route, wanted, value)
-    warn_once.cache_clear()
-    assert [type(send(route, wanted, value, strict=False)) for _ in range(2)] == [list, list]
-    assert caplog.text.count("would refuse this") == 1
 
 
 def generate(rng, depth=0):
@@ -164,7 +160,7 @@ def test_a_result_must_fit_its_annotation():
 
 
 def test_a_signal_is_checked_by_its_sender():
-    tasks = Tasks("jobs", keep=600, strict="0.6")
+    tasks = Tasks("jobs", keep=600)
     order = tasks.task(name="order")(lambda: current_item().wait_for("paid", returns=Line).price)
     with Simulation(tasks) as simulation:
         job = order.enqueue()
@@ -187,7 +183,7 @@ def test_a_signal_is_checked_by_its_sender():
 )
 @pytest.mark.parametrize("method", ["once", "saved"])
 def test_an_unreadable_value_is_reported_with_its_field_and_without_its_data(wanted, stored, problem, method):
-    worker = Worker("jobs", lambda item: getattr(item, method)("a", int, returns=wanted), strict="0.6")
+    worker = Worker("jobs", lambda item: getattr(item, method)("a", int, returns=wanted))
     verdict = run_item(worker, 0, checkpoints={"a": stored})
     assert (verdict.action, verdict.delay, "private" in verdict.error) == ("release", 30, False)
     assert problem in verdict.error
@@ -200,8 +196,8 @@ def test_a_worker_without_tasks_can_retire_a_nested_field():
         return Done(item.payload)
 
     payload = {"lines": {"tax": [{"price": 1, "tax": 2}]}}
-    assert run_item(Worker("jobs", handle, strict="0.6"), payload).action == "release"
-    verdict = run_item(Worker("jobs", handle, strict="0.6", retired=["lines.tax"]), payload)
+    assert run_item(Worker("jobs", handle), payload).action == "release"
+    verdict = run_item(Worker("jobs", handle, retired=["lines.tax"]), payload)
     assert verdict.output == Done(order({"tax": [Line(1)]}))
 
 
@@ -234,9 +230,7 @@ def test_a_new_field_of_a_state_is_carried_over_unless_it_looks_renamed(wanted, 
         return Again(wanted(id=9))
 
     def worker(body):
-        return Worker(
-            "jobs", lambda item: Done(item.loop("a", body, {"id": 0, "refunded": True})), strict="0.6"
-        )
+        return Worker("jobs", lambda item: Done(item.loop("a", body, {"id": 0, "refunded": True})))
 
     seen, simulation = [], Simulation(worker(newer))
     job = simulation.client.produce("jobs", 0)
@@ -265,7 +259,7 @@ def workers_client(request, url):
 
 
 def test_a_node_keeps_an_unreadable_job_until_its_queue_would_expire_it(client, workers_client, queue):
-    tasks = Tasks(queue, client=workers_client, keep=600, expire_timeout=7200, strict="0.6")
+    tasks = Tasks(queue, client=workers_client, keep=600, expire_timeout=7200)
     tasks.task(name="order")(lambda: None)
     client.put_queue(queue, keep=600)
     job, hours = tasks.job(client.produce(queue, {"coupon": 1}, kind="order").id), iter(range(9))
@@ -283,7 +277,7 @@ def test_a_node_keeps_an_unreadable_job_until_its_queue_would_expire_it(client, 
 
 
 def test_a_queue_without_keep_still_gives_back_an_unknown_argument(client, queue):
-    tasks = Tasks(queue, client=client, strict="0.6")
+    tasks = Tasks(queue, client=client)
     tasks.task(name="order")(lambda: None)
     client.produce(queue, {"coupon": 1}, kind="order")
     with tasks.worker(unknown_kind_delay=0.01) as worker:
@@ -293,7 +287,7 @@ def test_a_queue_without_keep_still_gives_back_an_unknown_argument(client, queue
 
 def test_a_failure_handler_waits_for_code_that_can_read_the_failed_job():
     def version(wanted):
-        tasks = Tasks("jobs", keep=600, strict="0.6")
+        tasks = Tasks("jobs", keep=600)
 
         @tasks.task
         def order():
@@ -321,7 +315,7 @@ def test_a_loop_that_returns_its_state_keeps_the_new_fields():
             item.wait_for("end")
             return Done(result)
 
-        return Worker("jobs", handle, strict="0.6")
+        return Worker("jobs", handle)
 
     newer = worker(lambda _: current_item().wait_for("go"))
     simulation = Simulation(newer)
@@ -351,7 +345,7 @@ def test_a_loop_without_a_type_cannot_erase_a_field_of_newer_code(older, initial
             current_item().wait_for("go")
             return Again(advance(state))
 
-        return Worker("jobs", lambda item: Done(item.loop("a", body, initial, retired=retired)), strict="0.6")
+        return Worker("jobs", lambda item: Done(item.loop("a", body, initial, retired=retired)))
 
     newer = worker(lambda state: state | {"id": 1, "by": "newer"}, stored := {"id": 0, "refunded": True})
     simulation = Simulation(newer)
@@ -392,7 +386,7 @@ def wrapped(body):
 )
 def test_only_the_function_that_has_added_a_field_to_a_loop_can_drop_it(adds, drops, state):
     def worker(body):
-        return Worker("jobs", lambda item: Done(item.loop("a", body, {"round": 0})), strict="0.6")
+        return Worker("jobs", lambda item: Done(item.loop("a", body, {"round": 0})))
 
     simulation = Simulation(worker(adds))
     job = simulation.client.produce("jobs", 0)

@@ -256,7 +256,7 @@ def test_items_that_the_handler_cannot_take_end_alone():
             raise ValueError
 
     calls, decoded = [], []
-    worker = Worker("q", {"": store}, batch_size=10, strict="0.6")
+    worker = Worker("q", {"": store}, batch_size=10)
     items = [{"user": 1}, {"user": "x"}, {"user": 2, "new": 1}, NewItem({}, kind="other"), {"user": 3}]
     verdicts = run_batch(worker, items)
     assert actions(verdicts) == "complete reject release retry complete"

@@ -37,7 +37,6 @@ def hold_in_a_task_group():
     raise ExceptionGroup("", [GiveBack(3600, hold=True)])
 
 
-@pytest.mark.parametrize("strict", [False, "0.6"])
 @pytest.mark.parametrize("attempts", [None, 1, 3])
 @pytest.mark.parametrize(
     "handle",
@@ -52,13 +51,12 @@ def hold_in_a_task_group():
     ],
     ids=["step", "task group", "async step", "inner step", "loop"],
 )
-def test_a_step_keeps_its_hold(strict, attempts, handle):
-    worker = Worker("q", lambda item: handle(item, attempts), strict=strict)
+def test_a_step_keeps_its_hold(attempts, handle):
+    worker = Worker("q", lambda item: handle(item, attempts))
     assert run_item(worker, 0) == Verdict("release", 3600, hold=True)
 
 
-@pytest.mark.parametrize("strict", [False, "0.6"])
-def test_a_hold_beats_the_plain_release_of_a_concurrent_step(strict):
+def test_a_hold_beats_the_plain_release_of_a_concurrent_step():
     async def handle(item):
         async def give_back():
             await holding.wait()
@@ -75,7 +73,7 @@ def test_a_hold_beats_the_plain_release_of_a_concurrent_step(strict):
             *(item.once_async(each.__name__, each, attempts=3) for each in (give_back, hold))
         )
 
-    assert run_item(Worker("q", handle, strict=strict), 0) == Verdict("release", 3600, hold=True)
+    assert run_item(Worker("q", handle), 0) == Verdict("release", 3600, hold=True)
 
 
 @pytest.mark.skipif(not os.environ.get("QUERATOR_COMMAND"), reason="set QUERATOR_COMMAND")

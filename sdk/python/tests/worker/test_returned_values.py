@@ -42,7 +42,7 @@ def in_done(make):
 
 
 def in_task(make):
-    tasks = Tasks("shop", strict="0.6")
+    tasks = Tasks("shop")
     return run_item(tasks, tasks.task(name="job")(lambda: make()).item())
 
 

@@ -63,23 +63,23 @@ def leaves_of(raised: BaseException) -> list[BaseException]:
     return leaves
 
 
-def describe(error: BaseException, masked: bool = False) -> str:
+def describe(error: BaseException) -> str:
     """For example `RuntimeError: upload failed; caused by OSError: disk full`. Never raises."""
-    return _describe(error, [], masked)
+    return _describe(error, [])
 
 
-def _describe(error: BaseException, seen: list[BaseException], masked: bool) -> str:
+def _describe(error: BaseException, seen: list[BaseException]) -> str:
     def is_wanted(other: BaseException) -> bool:
         return len(seen) < _EXCEPTIONS_MAX and not any(other is each for each in seen)
 
     seen.append(error)
     nested = ""
-    if inner := [_describe(each, seen, masked) for each in members(error) if is_wanted(each)]:
+    if inner := [_describe(each, seen) for each in members(error) if is_wanted(each)]:
         nested += f" [{' | '.join(dict.fromkeys(inner))}]"
     cause = cause_of(error)
     if cause is not None and is_wanted(cause):
-        nested += f"; caused by {_describe(cause, seen, masked)}"
-    own = without_credentials(_own_text(error)) if masked else _own_text(error)
+        nested += f"; caused by {_describe(cause, seen)}"
+    own = without_credentials(_own_text(error))
     return own[: _NESTED_CHARACTERS_MAX if nested else None] + nested
 
 

@@ -1,5 +1,6 @@
 """The log of clients and workers."""
 
+import functools
 import logging
 from collections.abc import Sequence
 from typing import TYPE_CHECKING, Any
@@ -10,7 +11,6 @@ if TYPE_CHECKING:
     from .._steps.item import Item
 
 _ERROR_VALUES = ("error", "reason", "problem")
-_MASKED = "querator_masked"
 _logger = logging.getLogger("querator")
 
 
@@ -20,7 +20,7 @@ def log_info(message: str, **values: object) -> None:
 
 def _mask_traceback(record: logging.LogRecord) -> bool:
     """A formatter prints `exc_text` if it is set. Error trackers still get the exception itself."""
-    if vars(record).pop(_MASKED, False) and record.exc_info and (error := record.exc_info[1]) is not None:
+    if record.exc_info and (error := record.exc_info[1]) is not None:
         record.exc_text = masked_traceback(error)
     return True
 
@@ -33,27 +33,25 @@ def warn(message: str, cause: BaseException | None = None, **values: object) -> 
     _log(logging.WARNING, message, cause, values)
 
 
+@functools.lru_cache(maxsize=1024)
+def warn_once(message: str, **values: str) -> None:
+    warn(message, None, **values)
+
+
 def warn_of_all(
     items: Sequence[Item[Any]], message: str, cause: BaseException | None, **values: object
 ) -> None:
     """Warns of a call of a batch handler."""
     subject = about(items[0]) if len(items) == 1 else {"queue": items[0].queue, "items": len(items)}
-    _log(logging.WARNING, message, cause, subject | values, masked=items[0]._attempt.policy.since_0_6)
+    _log(logging.WARNING, message, cause, subject | values)
 
 
 def warn_of(item: Item[Any], message: str, cause: BaseException | None = None, **values: object) -> None:
-    _log(logging.WARNING, message, cause, about(item) | values, masked=item._attempt.policy.since_0_6)
+    _log(logging.WARNING, message, cause, about(item) | values)
 
 
-def log_error(
-    message: str,
-    cause: BaseException | None = None,
-    stack: str = "",
-    *,
-    masked: bool = False,
-    **values: object,
-) -> None:
-    _log(logging.ERROR, message, cause, values | {"stack": stack}, masked)
+def log_error(message: str, cause: BaseException | None = None, stack: str = "", **values: object) -> None:
+    _log(logging.ERROR, message, cause, values | {"stack": stack})
 
 
 def about(item: Item[Any]) -> dict[str, Any]:
@@ -61,25 +59,21 @@ def about(item: Item[Any]) -> dict[str, Any]:
     return values | {"kind": item.kind} if item.kind else values
 
 
-def _log(
-    level: int, message: str, cause: BaseException | None, values: dict[str, object], masked: bool = False
-) -> None:
-    """The value `stack` is printed on lines of its own. `masked` hides the credentials in errors."""
+def _log(level: int, message: str, cause: BaseException | None, values: dict[str, object]) -> None:
+    """The value `stack` is printed on lines of its own. Credentials in errors are masked."""
     stack = str(values.pop("stack", "")).splitlines()
     values |= {
-        name: without_credentials(each)
-        for name in _ERROR_VALUES
-        if masked and isinstance(each := values.get(name), str)
+        name: without_credentials(each) for name in _ERROR_VALUES if isinstance(each := values.get(name), str)
     }
     text = " ".join(f"{name}={value!r}" for name, value in values.items())
     text += "".join(f"\n  {line if line.isprintable() else repr(line)}" for line in stack)
     template = message.replace("%", "%%") + ": %s"  # Sentry groups records by their template.
     try:
-        _logger.log(level, template, text, exc_info=cause, extra={"querator": values, _MASKED: masked})
+        _logger.log(level, template, text, exc_info=cause, extra={"querator": values})
     except Exception:
         if cause is None:
             raise
     else:
         return
     # The exception of a handler may be impossible to print. That must not end the worker.
-    _log(level, message, None, values | {"error": f"{type(cause).__name__}: {safe_str(cause)}"}, masked)
+    _log(level, message, None, values | {"error": f"{type(cause).__name__}: {safe_str(cause)}"})

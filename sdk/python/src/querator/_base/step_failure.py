@@ -71,13 +71,13 @@ def failure_of(error: BaseException, with_body: bool, handled: BaseException | N
     chain += [
         part
         for each in chain
-        for _, args in _found(each, ["args"], tuple)
+        for args in _found(each, ["args"], tuple)
         for part in args
         if isinstance(part, OSError)
     ]
-    statuses = (status for each in chain for _, status in _found(each, _STATUS_PATHS, int))
+    statuses = (status for each in chain for status in _found(each, _STATUS_PATHS, int))
     code = next((code for each in chain for code in _codes(each)), None)
-    bodies = (body for each in chain for _, body in _found(each, _BODY_PATHS, str | bytes))
+    bodies = (body for each in chain for body in _found(each, _BODY_PATHS, str | bytes))
     body = next(bodies, None) if with_body else None
     message = without_credentials(safe_str(error).partition("\n[SQL: ")[0])
     return StepFailure(
@@ -89,33 +89,21 @@ def failure_of(error: BaseException, with_body: bool, handled: BaseException | N
     )
 
 
-def status_and_code(error: BaseException) -> Json:
-    """The status and the code where the error has them, as in `{"response": {"status_code": 402}}`."""
-    known: Json = {}
-    for path, value in _found(error, (*_STATUS_PATHS, *_CODE_PATHS), int | str):
-        *parents, name = path.split(".")
-        place = known
-        for parent in parents:
-            place = place.setdefault(parent, {})
-        place[name] = cut_text(value, _NAME_BYTES_MAX) if isinstance(value, str) else int(value)
-    return known
-
-
 def cut_text(text: str | bytes, bytes_max: int) -> str:
     text = text if isinstance(text, str) else text[:bytes_max].decode(errors="replace")
     return text.replace("\0", " ").encode(errors="replace")[:bytes_max].decode(errors="ignore")
 
 
 def _codes(error: BaseException) -> Iterator[str]:
-    for _, code in _found(error, _CODE_PATHS, int | str):
+    for code in _found(error, _CODE_PATHS, int | str):
         yield code if isinstance(code, str) else str(int(code))
     # The numbers in the errors of ssl and of the resolver are not those of the operating system.
     if isinstance(error, OSError) and type(error).__module__ == "builtins":
-        for _, number in _found(error, ["errno"], int):
+        for number in _found(error, ["errno"], int):
             yield errno.errorcode.get(number, str(number))
 
 
-def _found(error: BaseException, paths: Sequence[str], kind: Any) -> Iterator[tuple[str, Any]]:
+def _found(error: BaseException, paths: Sequence[str], kind: Any) -> Iterator[Any]:
     for path in paths:
         value: Any = error
         try:
@@ -124,4 +112,4 @@ def _found(error: BaseException, paths: Sequence[str], kind: Any) -> Iterator[tu
         except Exception:  # Any attribute of an exception can be a property that raises.
             continue
         if isinstance(value, kind) and not isinstance(value, bool):
-            yield path, value
+            yield value

@@ -82,12 +82,12 @@ class Telemetry:
     def settle(self, name: str, item: Item[Any], process: Carrier) -> Operation:
         return self._operation(name, "settle", parent=process, item=item) if _is_on() else OFF
 
-    def process_batch(self, items: Sequence[Item[Any]], masked: bool) -> Operation:
+    def process_batch(self, items: Sequence[Item[Any]]) -> Operation:
         if not _is_on():
             return OFF
         linked = _of_distinct_producers(items)
         return self._operation(
-            "process", "process", parent={}, linked=linked, count=len(items), is_batch=True, masked=masked
+            "process", "process", parent={}, linked=linked, count=len(items), is_batch=True
         )
 
     def settle_batch(self, name: str, count: int, process: Carrier) -> Operation:
@@ -106,7 +106,6 @@ class Telemetry:
         item: Item[Any] | None = None,
         count: int = 1,
         is_batch: bool = False,
-        masked: bool = False,
         ago: float = 0,
     ) -> Iterator[Carrier]:
         api = _api()
@@ -145,8 +144,7 @@ class Telemetry:
                     labels["error.type"] = type(error).__name__
                     span.set_attribute("error.type", labels["error.type"])
                     span.set_status(api.trace.StatusCode.ERROR)
-                    masked |= item is not None and item._attempt.policy.since_0_6
-                    span.record_exception(error, _masked_attributes(error) if masked else None)
+                    span.record_exception(error, _masked_attributes(error))
                 raise
             finally:
                 (api.processing if kind == "process" else api.calling).record(

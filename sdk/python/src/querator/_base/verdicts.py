@@ -48,8 +48,8 @@ class Reject(Exception):
     """Raise it to move the item to the dead-letter queue. A queue without one deletes the item."""
 
     failure: StepFailure | None
-    """With `strict="0.6"`, the error behind a step's rejection: its last error, or the cause in
-    `raise Reject(reason) from error`. Otherwise it is `None`."""
+    """The error behind a step's rejection: its last error, or the cause in `raise Reject(reason) from error`.
+    Otherwise it is `None`."""
     _stored = False  # See `stored_rejection`.
     _logged = False  # Django has already logged the failure as an error.
 
@@ -131,16 +131,16 @@ def hold_seconds(verdict: Verdict) -> float:
     return min(max(verdict.delay or 0, _HOLD_SECONDS_MIN), _HOLD_SECONDS_MAX) if verdict.hold else 0
 
 
-def verdict_of(raised: BaseException, masked: bool = False) -> Verdict:
+def verdict_of(raised: BaseException) -> Verdict:
     """Never raises. An exception group whose members all ask for the same action gets that action."""
     try:
-        verdict = _requested(raised, masked)
+        verdict = _requested(raised)
     except BaseException:  # Any attribute of an exception can be a property that raises.
         verdict = Verdict("retry", error=f"{type(raised).__name__}: {safe_str(raised)}", cause=raised)
-    return replace(verdict, error=without_credentials(verdict.error)) if masked else verdict
+    return replace(verdict, error=without_credentials(verdict.error))
 
 
-def _requested(raised: BaseException, masked: bool) -> Verdict:
+def _requested(raised: BaseException) -> Verdict:
     leaves = leaves_of(raised)
     delay = max(_delay(each) for each in leaves)
     if all(isinstance(each, RetryLater) for each in leaves):
@@ -151,7 +151,7 @@ def _requested(raised: BaseException, masked: bool) -> Verdict:
         return Verdict("release", delay or None, reason, hold=holds)
     if all(isinstance(each, Reject) for each in leaves):
         return Verdict("reject", error=_joined(leaves), cause=raised)
-    return Verdict("retry", error=describe(raised, masked), cause=raised)
+    return Verdict("retry", error=describe(raised), cause=raised)
 
 
 def _delay(error: BaseException) -> float:

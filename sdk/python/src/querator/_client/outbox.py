@@ -7,7 +7,6 @@ from typing import Literal, TypedDict
 
 from .._base import Json
 from .._base.durations import Duration
-from .._base.log import warn
 from .._base.telemetry import current_trace
 from .._values.attributes import Attributes
 from .._values.payloads import to_json
@@ -16,7 +15,7 @@ from .node_checks import BODY_BYTES_MAX, RefusedError, check_outbox_item
 from .producing import require_queue_name, traced
 
 _TOO_LARGE = (
-    "a node refuses an outbox row above 5 MB, unless its setting http.produce-body-max is higher; "
+    "an outbox row can have up to 5 MB; "
     "base64 adds a third to a binary payload; store large files elsewhere and send their address"
 )
 
@@ -50,16 +49,14 @@ def outbox_row(
     max_delay: Duration | None = None,
     protect_started: bool = False,
     alias: str = "",
-    strict: bool = False,
 ) -> OutboxRow:
     """Returns a row to insert into the outbox table in your own transaction.
 
     The item is added to its queue if and only if that transaction commits. `NewItem` explains the arguments.
     The row carries the trace of the current span. This function contacts neither a database nor a node.
 
-    It raises `ValueError` for a row that every node would refuse. A row above 5 MB, the default of the node's
-    setting `http.produce-body-max`, causes a warning, or with `strict` a `ValueError`. To wait for the job or
-    to cancel it, pass `alias=new_alias()`.
+    It raises `ValueError` for a row that every node would refuse, and for a row above 5 MB. To wait for the
+    job or to cancel it, pass `alias=new_alias()`.
     """
     require_queue_name(queue)
     item = NewItem(
@@ -79,10 +76,10 @@ def outbox_row(
         protect_started=protect_started,
         alias=alias,
     )
-    return write_row(queue, item, strict)
+    return write_row(queue, item)
 
 
-def write_row(queue: str, item: NewItem, strict: bool) -> OutboxRow:
+def write_row(queue: str, item: NewItem) -> OutboxRow:
     options = write_item(item, queue)
     if trace := current_trace():
         options["headers"] = traced(options.get("headers", {}), trace)
@@ -93,9 +90,7 @@ def write_row(queue: str, item: NewItem, strict: bool) -> OutboxRow:
     except RefusedError as error:
         raise ValueError(str(error)) from None
     if (size := sum(len(str(each or "").encode()) for each in row.values())) > BODY_BYTES_MAX:
-        if strict:
-            raise ValueError(f"{_TOO_LARGE}; this row has {size} bytes")
-        warn(_TOO_LARGE, queue=queue, bytes=size)
+        raise ValueError(f"{_TOO_LARGE}; this row has {size} bytes")
     return row
 
 

@@ -8,7 +8,7 @@ from typing import Any
 from .._base import Json
 from .._base.current_job import running_item
 from .._base.durations import Duration, as_text, seconds
-from .._base.strictness import warn_once
+from .._base.log import warn_once
 from .._transport.connection import MakeCall
 from .._values.stored_values import read_typed
 

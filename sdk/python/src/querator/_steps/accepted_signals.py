@@ -8,24 +8,23 @@ from .._base.log import warn_of
 from .._values.payloads import to_json
 from .checkpoints import ACCEPTED
 from .step_call import StepCall
-from .unreadable_jobs import leave_or_warn
+from .unreadable_jobs import leave
 
 _NAMED_MAX = 100
 
 
 def accept(call: StepCall, signal: str) -> None:
-    if call.attempt.policy.since_0_6 and signal not in _recorded(call):
+    if signal not in _recorded(call):
         with call.attempt.lock:
             call.journal.unrecorded_signals.append(signal)
 
 
 def refuse(call: StepCall, signal: str, problem: str) -> None:
     """Ends the attempt if the signal has fitted before."""
-    if call.attempt.policy.since_0_6:
-        if signal in _recorded(call):
-            leave_or_warn(call, f"the signal {signal!r}", problem)
-        with call.attempt.lock:
-            call.journal.refused_signals[signal] = problem
+    if signal in _recorded(call):
+        leave(call, f"the signal {signal!r}", problem)
+    with call.attempt.lock:
+        call.journal.refused_signals[signal] = problem
 
 
 async def record_accepted(call: StepCall) -> None:

@@ -21,7 +21,7 @@ async def conclude(item: Item[Any], raised: BaseException | None, blocking: bool
         attempt.is_concluded = True
         warn_of_changed(call)
         with suppress(Suspended):  # The attempt's ending has the reason.
-            raised = await call.journal.rule.settle(call, raised)
+            raised = await call.journal.errors.settle(call, raised)
             if isinstance(attempt.ending, Gather):
                 await keep_last_results(call)
             elif raised is None and attempt.ending is None:
@@ -36,7 +36,7 @@ async def conclude(item: Item[Any], raised: BaseException | None, blocking: bool
         with suppress(Suspended):
             await settle_unreadable(call)
     if not attempt.observer:  # The tracebacks would keep the handler's variables in a reference cycle.
-        call.journal.rule.take_errors()
+        call.journal.errors.take_errors()
     attempt.async_calls = None
     call.journal.thread_rejections.clear()
     call.journal.turns.clear()

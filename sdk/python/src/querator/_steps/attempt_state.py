@@ -68,7 +68,6 @@ class Attempt:
         self.had_checkpoints: bool = lease.get("has_checkpoints", False)
         self.keeps_result = "has_checkpoints" in lease or "part" in lease
         """Whether anyone can read the job's result."""
-        self.is_last: bool = lease.get("last_attempt", False)
         self.gather: str = lease.get("gather", "")
         """The stored name of the gather whose results are in `item.parts`."""
         self.failed_job: Json = lease.get("failed_job", {})

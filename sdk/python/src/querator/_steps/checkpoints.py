@@ -12,9 +12,9 @@ from .._base import Json
 from .earlier_steps import EarlierStep, Trail
 
 if TYPE_CHECKING:
-    from .error_rules import ErrorRule
     from .replay_order import Turns
     from .step_call import RunningStep
+    from .step_errors import StepErrors
     from .unread_rejections import ThreadRejection
 
 Key = tuple[str, bool]
@@ -83,8 +83,8 @@ class Round:
 class Journal:
     """The attempt's lock guards changes. A job without steps has no journal."""
 
-    def __init__(self, rule: ErrorRule) -> None:
-        self.rule = rule
+    def __init__(self, errors: StepErrors) -> None:
+        self.errors = errors
         self.pages: dict[str, Future[Json]] = {}
         """Concurrent steps share the calls that list the checkpoints."""
         self.records: dict[Key, Json] = {}
@@ -147,7 +147,6 @@ class Journal:
             self.trail.reach(self.positions.pop(key))
         for key in finished.keys:
             self.names.pop(key, None)
-        self.rule.forget(finished)
 
     def is_full(self) -> bool:
         return self._written_count + self.unstored_steps >= RECORDS_MAX or self._written_bytes >= BYTES_MAX

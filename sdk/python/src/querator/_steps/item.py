@@ -99,7 +99,6 @@ class Item(StepMethods, Generic[T]):
     alias: str = field(default="", kw_only=True)
     _attempt: Attempt = field(default_factory=Attempt, kw_only=True, repr=False)
     _in_test: bool = field(default=False, init=False, repr=False)
-    _strict: bool = field(default=False, init=False, repr=False)
     _wake: threading.Event | Latch = field(default_factory=threading.Event, repr=False)
 
     _progress: str = field(default="", repr=False)

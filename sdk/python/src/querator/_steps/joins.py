@@ -17,7 +17,7 @@ from .run_or_replay import repeatable, run_step
 from .step_call import StepCall, resolved
 from .step_values import Codec, parameter_type, value_type
 from .wait_order import store_places
-from .waits import begin_wait, end_wait, suspend
+from .waits import begin_wait, suspend
 
 if TYPE_CHECKING:
     from .._client.items import NewItem
@@ -56,13 +56,12 @@ async def gather(
         return await resolved(call, combine(results))
 
     with repeatable(call):
-        call.journal.rule.replay(call, name)
+        call.journal.errors.failed_records.replay(call, name)
         if not (kept or call.stored(name) or call.attempt.gather == stored_name):
             await store_places(call)
             await suspend(
                 call, Gather(parts, timeout=timeout, require_success=require_success, name=stored_name)
             )
-        end_wait(call)
         with call.attempt.running(call.round):
             function = (lambda: finish(combined())) if call.blocking else combined
             return await run_step(call, name, function, Codec(call, name, wanted, retired))

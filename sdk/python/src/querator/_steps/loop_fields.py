@@ -14,7 +14,7 @@ from typing import Any
 from .._values.payloads import to_json
 from .._values.type_errors import unknown_problem
 from .step_call import StepCall
-from .unreadable_jobs import leave_or_warn
+from .unreadable_jobs import leave
 
 _PREFIX = "querator:fields:"
 _MARKS_MAX = 100
@@ -38,12 +38,11 @@ class LoopFields:
         if erased := {each for each in dropped - self._declared if self._mark(each) not in marks}:
             advice = "copy it to the next state, name it in the initial state, or annotate the state"
             problem = f"{unknown_problem(erased)}, and would erase it ({advice})"
-            leave_or_warn(self._call, f"the loop {self._name!r}", problem)
+            leave(self._call, f"the loop {self._name!r}", problem)
 
     async def record(self, added: set[str]) -> None:
         """It must precede the write of the state that has these fields."""
-        named = (added - self._declared).intersection(self._parts)
-        if named and self._call.attempt.policy.since_0_6:
+        if named := (added - self._declared).intersection(self._parts):
             marks = self._marks()
             if new := sorted(set(map(self._mark, named)).difference(marks)):
                 value = to_json((marks + new)[-_MARKS_MAX:])

@@ -45,8 +45,6 @@ async def loop(
         record = LOOP_PREFIX + name
         stored = call.stored(record) or await call.write(record, value=states.write(initial), round=1)
         while True:
-            if stored["round"] > 1:  # A replay cannot see what a finished round did.
-                call.journal.rule.note_progress(call, steps=1, waits=1)
             if stored.get("finished"):
                 return results.read(stored)
             current = call.journal.round = Round(call.journal, name, stored["round"], older_threads)
@@ -92,15 +90,13 @@ async def _run_round(call: StepCall, current: Round, body: Callable[[Any], objec
     while running := call.attempt.running_in(current):
         await call.answer(running[0])
     call.item.raise_if_cancelled()
-    call.journal.rule.note_call(call, current.loop)
+    call.journal.errors.failed_records.note_call(call, current.loop)
     call.attempt.require_open()  # The function may have caught the exception of a wait.
     if call.attempt.async_calls:
         call.attempt.async_calls.require_none_dropped(call)
     require_all_read(call, current)
-    if call.attempt.policy.since_0_6:
-        require_none_skipped(call, current)
-        await warn_of_unreached(call, current)
-    await call.journal.rule.flush(call)
+    require_none_skipped(call, current)
+    await warn_of_unreached(call, current)
     return returned
 
 

@@ -3,17 +3,13 @@
 import inspect
 from collections.abc import Callable, Sequence
 from dataclasses import dataclass, field
-from typing import Literal
 
 from .._base import Json
 from .retries import Retries
 
-Strictness = bool | Literal["0.6"]
-
 
 @dataclass(frozen=True)
 class Policy:
-    strict: Strictness = False
     in_transaction: Callable[[], bool] | None = None
     failure_body: bool = False
     named_zones: bool = False
@@ -24,11 +20,8 @@ class Policy:
     """The delay of a job that is left to a worker with other code."""
     declared: Json = field(default_factory=dict)
     """The queue's settings in the program, for a worker that may not read them from a node."""
-    is_task: bool = False
-    since_0_6: bool = field(init=False)
 
     def __post_init__(self) -> None:
-        object.__setattr__(self, "since_0_6", require_strictness(self.strict) == "0.6")
         require_retired(self.retired)
         check = self.in_transaction
         if check is not None and (not callable(check) or inspect.iscoroutinefunction(check)):
@@ -41,14 +34,6 @@ class Policy:
     def unreadable_delay(self) -> float:
         """That of the other SDKs, unless the program has changed `unknown_kind_delay`."""
         return 30 if self.unknown_delay == Policy.unknown_delay else self.unknown_delay
-
-
-def require_strictness(strict: object, name: str = "strict") -> Strictness:
-    if isinstance(strict, bool):
-        return strict
-    if strict == "0.6":
-        return "0.6"
-    raise TypeError(f'{name} must be True or False, or the version "0.6" as text, not {strict!r}')
 
 
 def require_retired(retired: Sequence[str]) -> None:

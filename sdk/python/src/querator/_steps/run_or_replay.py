@@ -7,10 +7,9 @@ therefore see the same thing, and a crash repeats only the steps that were runni
 and not by position, so they can run concurrently, and a deploy can add one. In asyncio, `Turns` hands out
 concurrent outcomes in the order in which they were stored.
 
-An outcome is a value or a `Reject`. Any other error is not replayed, so with strictness 0.6, no step may
-follow from it. For example, `reserve` is stored, `charge` times out, and the handler catches that and calls
-`invoice`. That call is refused, and the next attempt replays `reserve` and runs `charge` again. `StepErrors`
-has this rule, and `earlier_modes` has that of the earlier modes.
+An outcome is a value or a `Reject`. Any other error is not replayed, so no step may follow from it. For
+example, `reserve` is stored, `charge` times out, and the handler catches that and calls `invoice`. That call
+is refused, and the next attempt replays `reserve` and runs `charge` again. `StepErrors` has this rule.
 
 A wait or a failure leaves the handler as an exception, which the handler could catch. The ending is therefore
 recorded in the attempt first, and `conclude` applies it after the running steps have ended.
@@ -22,7 +21,7 @@ and asyncio: in a blocking `StepCall`, they block and never suspend.
 
 import math
 from collections.abc import Callable, Iterator, Sequence
-from contextlib import contextmanager, nullcontext, suppress
+from contextlib import contextmanager
 from typing import Any
 
 from .._base import Json
@@ -32,9 +31,9 @@ from .._values.loss_check import UNDECLARED
 from .._values.stored_values import require_json_type
 from .accepted_signals import record_accepted
 from .checkpoints import require_name
-from .error_rules import Rejected
 from .policy import require_retired
 from .step_call import RunningStep, StepCall
+from .step_errors import Rejected
 from .step_values import Codec, value_type
 from .transactions import ask_for_transaction, require_no_transaction
 from .unread_rejections import require_none_lost
@@ -64,7 +63,7 @@ async def once(
     with call.attempt.running(call.round, nested=True, outer=call.enclosing):
         await begin(call, name)
         with repeatable(call):
-            call.journal.rule.replay(call, name)
+            call.journal.errors.failed_records.replay(call, name)
             return await run_step(call, name, function, Codec(call, name, wanted, retired), attempts)
 
 
@@ -79,20 +78,13 @@ async def save(call: StepCall, name: str, value: object) -> None:
 async def saved(call: StepCall, name: str, default: object, returns: Any, retired: Sequence[str]) -> Any:
     require_retired(retired)
     if returns:
-        # The earlier modes notice an unusable type only if there is a value to decode.
-        with nullcontext() if call.attempt.policy.since_0_6 else suppress(NameError, TypeError):
-            require_json_type(returns, handles=True)
-            call.journal.saved_types[name] = returns
+        require_json_type(returns, handles=True)
+        call.journal.saved_types[name] = returns
     await call.load()
     if not (stored := call.stored(name) or call.outside_rounds().stored(name)):
         return default
     call.journal.reach(stored["name"])
-    codec = Codec(call, name, returns or Any, retired, "saved value")
-    if returns and not stored.get("rejected") and not call.attempt.policy.since_0_6:
-        return codec.decode(
-            stored.get("value", "")
-        )  # A handler may catch its error to replace an old cursor.
-    return codec.read(stored)
+    return Codec(call, name, returns or Any, retired, "saved value").read(stored)
 
 
 async def begin(call: StepCall, name: str, signal: bool = False, reusable: bool = False) -> None:
@@ -101,7 +93,7 @@ async def begin(call: StepCall, name: str, signal: bool = False, reusable: bool 
     call.require_own_process()
     call.item.raise_if_cancelled()
     if not call.enclosing:
-        call.journal.rule.note_call(call, name)
+        call.journal.errors.failed_records.note_call(call, name)
     if call.blocking and not call.is_in_handlers_thread():
         call.journal.uses_threads = True
     call.claim(name, signal, reusable)
@@ -112,10 +104,8 @@ async def begin(call: StepCall, name: str, signal: bool = False, reusable: bool 
     await call.load()
     if call.journal.trail.length and not signal:
         call.journal.reach(call.stored_name(name))
-    if not call.enclosing:
-        await call.journal.rule.flush(call)
-        if call.attempt.observer and not reusable:
-            await call.attempt.observer.reached(call, name)
+    if call.attempt.observer and not call.enclosing and not reusable:
+        await call.attempt.observer.reached(call, name)
 
 
 @contextmanager
@@ -153,7 +143,6 @@ async def run_step(
         await call.take_turn(stored, position)
     value = codec.read(stored)  # A value that does not fit ends the attempt before another step can start.
     await call.take_turn(stored, position)
-    call.journal.rule.note_progress(call, steps=1)
     return value
 
 
@@ -179,7 +168,7 @@ async def _execute(
 ) -> Json:
     """Runs the function, and returns the fields of the step's record."""
     step = RunningStep(call, name)
-    value = await call.journal.rule.execute(step, function, attempts)
+    value = await call.journal.errors.execute(step, function, attempts)
     call.item.raise_if_cancelled()  # The step may have returned before its work was complete.
     if isinstance(value, Rejected):
         return {"value": value.text, "rejected": True}

@@ -21,7 +21,6 @@ from .._base.verdicts import Reject
 from .._values.payloads import to_json
 from .attempt_state import Suspended, shielded
 from .checkpoints import FRESH, LOOP_PREFIX, ROUND_PREFIX, Journal, Key, Round, prefixed
-from .earlier_modes import CaughtErrors
 from .earlier_steps import EarlierStep, time_of
 from .replay_order import Moment, Turns
 from .step_errors import StepErrors
@@ -64,12 +63,12 @@ class RunningStep:
     async def run(self, function: Callable[[], object]) -> object:
         call, journal, value = self.call, self.call.journal, None
         token, outer = in_step.set(self), journal.blocking_step
-        owns_threads = call.attempt.policy.since_0_6 and call.is_in_handlers_thread()
+        owns_threads = call.is_in_handlers_thread()
         if owns_threads:
             journal.blocking_step = self, threading.enumerate()
         try:
             value = await resolved(call, function())
-            if self.has_inner_calls and call.attempt.policy.since_0_6:
+            if self.has_inner_calls:
                 await self._finish_inner_steps()
         except BaseException as error:
             if self.inner_error() is None or not _is_unwinding(error):
@@ -138,13 +137,13 @@ class StepCall:
         self.round: Round | None = self.enclosing.call.round if self.enclosing else self._callers_round()
         self._claimed: list[Key] = []
         self._has_waited = False
-        self.turns = self._callers_turns() if not blocking and self.attempt.policy.since_0_6 else None
-        """Threads and the earlier modes get their outcomes in any order."""
+        self.turns = None if blocking else self._callers_turns()
+        """Threads get their outcomes in any order."""
         if self.enclosing:
             self.enclosing.has_inner_calls = True
 
     def _new_journal(self) -> Journal:
-        journal = Journal(StepErrors() if self.attempt.policy.since_0_6 else CaughtErrors())
+        journal = Journal(StepErrors())
         with self.attempt.lock:
             self.attempt.journal = self.attempt.journal or journal
             return self.attempt.journal
@@ -309,9 +308,8 @@ class StepCall:
         return future.result() if self.blocking else await shielded(future)
 
     def left_behind(self) -> list[EarlierStep]:
-        """The stored steps that the handler has not reached. The earlier modes ignore them."""
-        is_checked = self.attempt.policy.since_0_6 and not self.attempt.is_comparison
-        return self.journal.trail.left_behind() if is_checked else []
+        """The stored steps that the handler has not reached."""
+        return [] if self.attempt.is_comparison else self.journal.trail.left_behind()
 
     def position_of(self, name: str) -> int:
         return self.journal.positions[self.stored_name(name), False]

@@ -15,7 +15,6 @@ from .._base.verdicts import GiveBack, Reject, RetryLater, Verdict, verdict_of
 from .._values.payloads import to_json
 from .attempt_state import StepRetry, Suspended
 from .checkpoints import ATTEMPTS_PREFIX, prefixed
-from .error_rules import ErrorRule, Rejected, after_last_attempt
 from .failed_records import FailedRecords
 from .retries import step_delay
 from .thread_steps import STRAY, enter, note_error, require_none_skipped
@@ -26,6 +25,12 @@ if TYPE_CHECKING:
 _DIAGNOSES_MAX = 10
 
 
+class Rejected(NamedTuple):
+    """The outcome of a step that is stored as a `Reject`."""
+
+    text: str
+
+
 class _FailedStep(NamedTuple):
     call: StepCall
     name: str
@@ -33,14 +38,17 @@ class _FailedStep(NamedTuple):
     failure: StepFailure
 
 
-class StepErrors(ErrorRule):
+class StepErrors:
+    """The errors of one attempt. The attempt's lock guards changes."""
+
     def __init__(self) -> None:
         self._failed: list[_FailedStep] = []
-        self._inherited = FailedRecords()
+        self.failed_records = FailedRecords()
 
     async def execute(
         self, step: RunningStep, function: Callable[[], object], attempts: int | None
     ) -> object:
+        """Runs the step's function, and returns its value or `Rejected`."""
         call, name, handled = step.call, step.name, sys.exc_info()[1]
         if (rejection := _record(call, name).get("rejection")) is not None:
             return Rejected(rejection)  # A crash came between the two writes of the rejection.
@@ -89,12 +97,13 @@ class StepErrors(ErrorRule):
                 call.attempt.has_failed_step = True
 
     async def settle(self, call: StepCall, raised: BaseException | None) -> BaseException | None:
+        """The handler and its steps have ended. Returns the exception that counts as the handler's."""
         if self._failed:
             raised = await self._end_with_error(call, raised)
         if raised is not None:
-            self._inherited.require_caught(call, raised)
+            self.failed_records.require_caught(call, raised)
         elif call.attempt.ending is None:
-            self.note_call(call, "")
+            self.failed_records.note_call(call, "")
             require_none_skipped(call)
         return raised
 
@@ -122,14 +131,9 @@ class StepErrors(ErrorRule):
         return first.error if own is None else own
 
     def take_errors(self) -> dict[str, Exception]:
+        """Returns and forgets the errors that the handler has received, by the stored name of their step."""
         failed, self._failed = self._failed, []
         return {each.call.stored_name(each.name): each.error for each in failed}
-
-    def replay(self, call: StepCall, name: str) -> None:
-        self._inherited.replay(call, name)
-
-    def note_call(self, call: StepCall, name: str) -> None:
-        self._inherited.note_call(call, name)
 
 
 def _without_unwinding(raised: BaseException | None) -> BaseException | None:
@@ -154,7 +158,7 @@ def _described(failed: _FailedStep, stray: Json | None = None) -> Json:
     return {
         **({STRAY: stray} if stray else {}),
         "count": earlier.get("count", 0),
-        "error": storable_text(describe(failed.error, masked=True)),
+        "error": storable_text(describe(failed.error)),
         "failure": write_failure(failed.failure),
     }
 
@@ -183,7 +187,9 @@ async def _count(failed: _FailedStep, attempts: int) -> Rejected:
     record = _described(failed)
     count = record["count"] = record["count"] + 1
     if count >= attempts:
-        rejected = after_last_attempt(call, name, error, count)
+        warn_of(call.item, "a step failed in its last attempt, and is rejected", error, step=name)
+        used = "1 attempt" if count == 1 else f"{count} attempts"
+        rejected = Rejected(f"the step {name!r} failed after {used}: {record['error']}")
         await _write(call, name, record | {"rejection": rejected.text})
         return rejected
     await _write(call, name, record)

@@ -67,10 +67,10 @@ class StepMethods:
         dataclass from a lambda needs `returns`. A `Reject` is stored too, and is raised as a plain `Reject`
         in every attempt.
 
-        With `strict="0.6"`, any other exception ends the attempt, whatever the handler catches, and the next
-        attempt runs the step again. With `attempts`, the job is given back with its back-off instead, and the
-        step's last error becomes its `Reject`. A value that would arrive changed rejects the job. If a stored
-        value no longer fits its type, the job is given back for a worker with other code.
+        Any other exception ends the attempt, whatever the handler catches, and the next attempt runs the step
+        again. With `attempts`, the job is given back with its back-off instead, and the step's last error
+        becomes its `Reject`. A value that would arrive changed rejects the job. If a stored value no longer
+        fits its type, the job is given back for a worker with other code.
 
         `retired` lists the fields of stored values that the type no longer has, such as `"lines.tax"`.
         """
@@ -129,7 +129,7 @@ class StepMethods:
         """Waits for `Client.signal` as `pause` waits, and returns the value. The signal may come first.
 
         After `timeout`, it returns `default`, or raises `SignalTimeout` if you gave none. A value that does
-        not fit `returns` raises `Reject`. In strict mode, a boolean `default` implies `returns=bool`.
+        not fit `returns` raises `Reject`. A boolean `default` implies `returns=bool`.
         """
         return finish(waits.wait_for(self._call(blocking=True), name, timeout, default, returns))
 

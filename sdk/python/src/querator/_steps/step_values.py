@@ -4,7 +4,7 @@ import json
 from collections.abc import Callable, Sequence
 from contextlib import suppress
 from dataclasses import dataclass
-from typing import Any
+from typing import Any, NoReturn
 
 from .._base import Json
 from .._base.outputs import Again
@@ -29,7 +29,7 @@ from .._values.unknown_fields import drop_retired, erased_fields, lacks_fields, 
 from .checkpoints import ATTEMPTS_PREFIX, FRESH, prefixed
 from .step_call import StepCall
 from .unread_rejections import watched
-from .unreadable_jobs import leave_or_warn
+from .unreadable_jobs import leave
 
 
 def value_type(call: StepCall, function: Callable[..., object], returns: Any = None) -> Any:
@@ -47,9 +47,9 @@ def parameter_type(call: StepCall, function: Callable[..., object]) -> Any:
     return _annotated(call, argument_type, function)
 
 
-def _annotated(call: StepCall, read: Callable[[Any, bool], Any], function: Callable[..., object]) -> Any:
+def _annotated(call: StepCall, read: Callable[[Any], Any], function: Callable[..., object]) -> Any:
     try:
-        return read(function, call.item._strict)
+        return read(function)
     except TypeError as error:
         call.reject(str(error))
 
@@ -89,19 +89,15 @@ class Codec:
 
     def _check(self, value: object, text: str) -> None:
         wanted = own_type(value) if self.wanted is UNDECLARED else self.wanted
-        policy = self.call.attempt.policy
         try:
             received = _decode(text, wanted, self.retired)
         except Exception:
-            if self.kind == "saved value" and policy.since_0_6:
+            if self.kind == "saved value":
                 raise
             return  # The value is stored, so that its step is not repeated. `read` then rejects the job.
         self._checked = text, received
         if loss := find_loss(value, text, received, wanted, "value", self.retired):
-            loss.refuse_or_warn(policy.since_0_6, self.call.item.kind, f"the {self.kind} {self.name!r}")
-
-    def decode(self, text: str) -> Any:
-        return _decode(text, self.wanted, self.retired)
+            raise TypeError(str(loss))
 
     def read(self, stored: Json) -> Any:
         call, text = self.call, stored.get("value", "")
@@ -112,7 +108,7 @@ class Codec:
             return checked[1]
         is_fresh = FRESH in stored
         try:
-            value = self.decode(text)
+            value = _decode(text, self.wanted, self.retired)
             unknown = [] if is_fresh or self.wanted is Any else self._unknown(text, value)
         except Exception as error:
             if not is_fresh:
@@ -136,13 +132,13 @@ class Codec:
                 return list(self.carried)
         return list(unknown_fields(parsed, options))
 
-    def _unreadable(self, problem: str) -> None:
-        leave_or_warn(self.call, f"the {self.kind} {self.name!r}", problem)
+    def _unreadable(self, problem: str) -> NoReturn:
+        leave(self.call, f"the {self.kind} {self.name!r}", problem)
 
     def _rejection(self, text: str) -> Reject:
         rejection = stored_rejection(text)
         record = self.call.stored_value(prefixed(ATTEMPTS_PREFIX, self.name)) or {}
-        # An earlier mode rejects a step without updating the record.
+        # The record may describe an earlier error than the one that has rejected the step.
         if record.get("rejection") == text and "failure" in record:
             rejection.failure = read_failure(record["failure"])
         return rejection

@@ -2,8 +2,6 @@
 
 import sys
 
-from .._base.strictness import refuse_or_warn
-from .._base.verdicts import Reject
 from .step_call import StepCall
 
 _PROBLEM = "a step runs inside a database transaction, whose rollback would undo the work of a stored step"
@@ -12,10 +10,7 @@ _PROBLEM = "a step runs inside a database transaction, whose rollback would undo
 def require_no_transaction(call: StepCall) -> None:
     ask_for_transaction(call, "move the transaction into the step")
     if _is_in_django_transaction():
-        try:
-            refuse_or_warn(call.item._strict, Reject(f"{_PROBLEM}; move transaction.atomic into the step"))
-        except Reject as refusal:
-            call.fail(refusal)
+        call.reject(f"{_PROBLEM}; move transaction.atomic into the step")
 
 
 def ask_for_transaction(call: StepCall, advice: str) -> None:

@@ -13,7 +13,6 @@ from .checkpoints import prefixed
 from .item import Item
 from .replay_order import Turns
 from .step_call import RunningStep, StepCall, in_step
-from .step_errors import StepErrors
 from .wait_order import note_place, place_of
 
 _Work = Coroutine[Any, Any, Any]
@@ -61,8 +60,8 @@ class AsyncCalls:
         except BaseException as error:
             call = StepCall(item, blocking=False)
             if isinstance(error, asyncio.CancelledError):
-                if has_effect and isinstance(rule := call.journal.rule, StepErrors):
-                    rule.interrupt(call, pending.name, error)
+                if has_effect:
+                    call.journal.errors.interrupt(call, pending.name, error)
                 raise
             if isinstance(error, Reject):
                 self._note_rejected()
@@ -143,7 +142,7 @@ def _watched(method: Callable[..., _Work], has_effect: bool, is_wait: bool = Fal
 
 
 class WatchedItem(Item[Any]):
-    """The class of items since 0.6. An `async def` of `Item` cannot notice a call that is never awaited."""
+    """The item of a running handler. An `async def` of `Item` cannot notice a call that is never awaited."""
 
     once_async = _watched(Item.once_async, has_effect=True)
     gather_async = _watched(Item.gather_async, has_effect=True)

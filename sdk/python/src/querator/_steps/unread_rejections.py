@@ -8,7 +8,6 @@ from concurrent.futures import Future, wait
 from dataclasses import dataclass
 from typing import TYPE_CHECKING, Any
 
-from .._base.strictness import warn_of_cause
 from .._base.verdicts import Reject
 from .checkpoints import Round
 
@@ -91,9 +90,7 @@ def require_none_lost(call: StepCall) -> None:
 def require_all_read(call: StepCall, scope: RunningStep | Round | None = None) -> None:
     """The handler, a round or the function of a step has returned."""
     if rejections := call.journal.thread_rejections.pop(scope, None):
-        if (
-            call.blocking and call.attempt.policy.since_0_6
-        ):  # A rejection may still be on its way to its future.
+        if call.blocking:  # A rejection may still be on its way to its future.
             futures = [each.future() for each in rejections if each.thread != threading.get_ident()]
             wait([each for each in futures if each], _UNWINDING_SECONDS_MAX)
         _require_read(call, rejections, True)
@@ -105,10 +102,7 @@ def _require_read(call: StepCall, rejections: list[ThreadRejection], has_returne
         return
     for each in rejections:
         if each.has_ended_thread() and (has_returned or not each.future()):
-            problem = (
+            call.reject(
                 f"nobody has read the rejection of {each.description}; call result() on its future, "
                 "or catch Reject in its thread"
             )
-            if call.attempt.policy.since_0_6:
-                call.reject(problem)
-            warn_of_cause('strict="0.6" would reject this job', call.item.kind, "unread rejection", problem)

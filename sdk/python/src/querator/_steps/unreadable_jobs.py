@@ -5,12 +5,11 @@ It gives the job back, and records the reason and the first time in the checkpoi
 
 from collections.abc import Callable, Iterable, Sequence
 from datetime import UTC, datetime
-from typing import TYPE_CHECKING, Any
+from typing import TYPE_CHECKING, Any, NoReturn
 
 from .._base.durations import parse, parse_time
 from .._base.log import warn_of
 from .._base.step_failure import cut_text
-from .._base.strictness import give_back_or_warn, warn_of_cause
 from .._base.verdicts import Reject, Unreadable
 from .._values.type_errors import misfit_of, unknown_problem
 from .checkpoints import ATTEMPTS_PREFIX, DJANGO_HISTORY, LOOP_PREFIX, UNREADABLE
@@ -28,18 +27,14 @@ _ADVICE = (
 )
 
 
-def leave_or_warn(call: StepCall, subject: str, problem: str, if_fresh: Reject | None = None) -> None:
-    """Ends the attempt, whatever the handler catches. It returns only in the earlier modes."""
+def leave(call: StepCall, subject: str, problem: str, if_fresh: Reject | None = None) -> NoReturn:
+    """Ends the attempt, whatever the handler catches."""
     reason = cut_text(f"{subject} does not fit this worker's code: {problem}", _REASON_BYTES_MAX)
-    if call.attempt.policy.since_0_6:
-        call.fail(Unreadable(call.attempt.policy.unreadable_delay, reason, if_fresh))
-    warn_of_cause(f'strict="0.6" would give this job back; {_ADVICE}', call.item.kind, problem, reason)
+    call.fail(Unreadable(call.attempt.policy.unreadable_delay, reason, if_fresh))
 
 
-def leave_unknown_arguments(item: Item[Any], unknown: Sequence[str]) -> None:
-    if item._attempt.policy.since_0_6:
-        leave_or_warn(StepCall(item, blocking=True), "the payload", unknown_problem(unknown))
-    give_back_or_warn(item, unknown, item._attempt.policy.unknown_delay)
+def leave_unknown_arguments(item: Item[Any], unknown: Sequence[str]) -> NoReturn:
+    leave(StepCall(item, blocking=True), "the payload", unknown_problem(unknown))
 
 
 def read_payload[T](item: Item[Any], read: Callable[..., T], *arguments: object) -> T:
@@ -49,7 +44,7 @@ def read_payload[T](item: Item[Any], read: Callable[..., T], *arguments: object)
     except Reject as rejection:
         if item._attempt.had_checkpoints and rejection.__cause__:
             problem = misfit_of(rejection.__cause__, "payload")
-            leave_or_warn(StepCall(item, blocking=True), "the payload", problem, rejection)
+            leave(StepCall(item, blocking=True), "the payload", problem, rejection)
         raise
 
 

@@ -8,7 +8,7 @@ The record is a list of pairs: the stored names of a wait, and of the latest ste
 before it. A rejection that was held back from its task group counts as a wait.
 """
 
-from .._base.strictness import warn_once
+from .._base.log import warn_once
 from .._values.payloads import to_json
 from .checkpoints import PLACES, ROUND_PREFIX
 from .replay_order import Place, Turns

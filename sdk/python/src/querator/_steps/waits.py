@@ -8,7 +8,6 @@ from typing import Any, NoReturn
 from .._base import Json
 from .._base.durations import Duration, parse_time
 from .._base.outputs import Gather
-from .._base.strictness import warn_once
 from .._base.verdicts import Reject, SignalTimeout, stored_rejection
 from .._values.payloads import to_json
 from .._values.stored_values import read_typed, require_json_type
@@ -44,13 +43,11 @@ async def pause(call: StepCall, name: str, duration: Duration | datetime, signal
             await _take_turn(call, name, (call.stored_name(name), False), deadline)
     if signal:
         await _take_turn(call, name, (call.stored_name(woken), False))
-    end_wait(call)
     return bool(call.stored_value(woken)) if signal else None
 
 
 async def wait_for(call: StepCall, name: str, timeout: Duration | None, default: object, returns: Any) -> Any:
-    expects_bool = not returns and isinstance(default, bool)
-    require_json_type(wanted := bool if expects_bool and call.item._strict else returns or Any)
+    require_json_type(wanted := returns or (bool if isinstance(default, bool) else Any))
     await begin_wait(call, name, signal=True)
     arrived = await _first_signal(call, [name], timeout)
     await _take(call, [name])
@@ -66,9 +63,6 @@ async def wait_for(call: StepCall, name: str, timeout: Duration | None, default:
         refuse(call, name, misfit_of(rejection.__cause__ or rejection, "value"))
         raise
     accept(call, name)
-    if expects_bool and not isinstance(value, bool):
-        message = "a signal with a boolean default is not a boolean; pass returns=bool, or use strict mode"
-        warn_once(message, kind=call.item.kind, signal=name)
     return value
 
 
@@ -95,10 +89,6 @@ async def begin_wait(call: StepCall, name: str, signal: bool = False) -> None:
         raise RuntimeError(f"a step cannot wait, because it would run again; move {name!r} out of it")
     with call.attempt.running(call.round, nested=True):
         await begin(call, name, signal)
-
-
-def end_wait(call: StepCall) -> None:
-    call.journal.rule.note_progress(call, waits=1)
 
 
 async def suspend(call: StepCall, ending: Wait | Gather) -> NoReturn:
@@ -151,7 +141,6 @@ async def _take(call: StepCall, signals: Sequence[str]) -> None:
                 f"the signal {signal!r} is used twice: round {owner} has already taken it; put a number from "
                 "the loop's state into the signal's name, or use pause with signal for a reminder"
             )
-    end_wait(call)
 
 
 def read_signal(stored: Json, wanted: Any) -> Any:

@@ -7,15 +7,15 @@ from typing import Any, Literal, overload
 
 from .._base import Json
 from .._base.errors import QueratorError
+from .._base.log import warn_once
 from .._base.signatures import signature_of
-from .._base.strictness import warn_of_cause
 from .._base.verdicts import Reject
 from .._steps.checkpoints import LOOP_PREFIX, ROUND_PREFIX, is_sent, key_of_step, prefixed, require_name
 from .._steps.item import Item
 from .._steps.policy import require_retired
 from .._steps.step_call import StepCall
 from .._steps.step_values import Codec
-from .._steps.unreadable_jobs import decoded, has_steps, leave_or_warn, leave_unknown_arguments
+from .._steps.unreadable_jobs import decoded, has_steps, leave, leave_unknown_arguments
 from .._steps.waits import read_signal
 from .._transport.blocking_connection import finish
 from .._values.type_errors import misfit_of
@@ -61,7 +61,7 @@ class Failed:
         """The task's arguments by name, with their defaults.
 
         If they do not fit the task, reading this raises `Reject`. `current_item().data` has the raw payload.
-        With `strict="0.6"`, the handler's job is given back instead if the failed job has stored steps.
+        If the failed job has stored steps, the handler's job is given back instead.
         """
         return self._arguments
 
@@ -70,14 +70,14 @@ class Failed:
         item, types = self._item, self._types
         parsed = decoded(types.parse, item.data)
         has_begun = isinstance(self._steps, dict) and has_steps(self._steps)
-        if has_begun and item._attempt.policy.since_0_6 and (unknown := decoded(types.unknown, parsed)):
+        if has_begun and (unknown := decoded(types.unknown, parsed)):
             leave_unknown_arguments(item, unknown)
         try:
             return types.defaults | decoded(types.read, parsed)
         except Reject as rejection:
             if has_begun and rejection.__cause__:
                 problem = misfit_of(rejection.__cause__, "payload")
-                leave_or_warn(StepCall(item, blocking=True), "the payload", problem)
+                leave(StepCall(item, blocking=True), "the payload", problem)
             raise
 
     def finished(self, name: str) -> bool:
@@ -106,7 +106,7 @@ class Failed:
         if (stored := self._find(name)) is None:
             if name in self._signals:
                 message = "failed.saved does not read signals; use failed.signal"
-                warn_of_cause(message, self._item.kind, "signal", f"{name!r} is a signal")
+                warn_once(message, kind=self._item.kind, signal=name)
             return default
         call = StepCall(self._item, blocking=True)
         return Codec(call, name, returns or Any, retired, is_state=_is_open_loop(stored)).read(stored)
@@ -192,7 +192,6 @@ def item_handler(function: Callable[[Failed], object], types: TaskTypes, tasks: 
         raise TypeError(f"the failure handler {function!r} must not yield")
 
     async def read(item: Item[Any], blocking: bool) -> Failed:
-        item._strict = bool(tasks.strict)
         failed = Failed(item, types, await _read_steps(item, blocking))
         failed._tasks = tasks
         return failed

@@ -8,9 +8,7 @@ from weakref import WeakValueDictionary
 from .._base import Json
 from .._base.current_job import running_item
 from .._base.durations import Duration
-from .._base.errors import QueratorError
 from .._base.parts import read_value
-from .._base.strictness import warn_of_cause, warn_once
 from .._client.jobs import CancelState, JobInfo, JobPhase, JobStatus, Signal, find_job, job_fields
 from .._client.outbox_wait import after_outbox
 from .._client.results import wait_for_result
@@ -83,7 +81,7 @@ class Job(Generic[R_co]):
     def cancel(self, reason: str = "") -> CancelState:
         """Cancels the job and its parts (Celery: `revoke`)."""
         job_id, alias = finish(self._target(blocking=True))
-        return self._warn_if_gone(self._tasks.client.cancel(self.queue, job_id, alias=alias, reason=reason))
+        return self._tasks.client.cancel(self.queue, job_id, alias=alias, reason=reason)
 
     def signal(self, name: str, value: object = None) -> Signal:
         """Sends a value to the job's `item.wait_for(name)`."""
@@ -118,8 +116,7 @@ class Job(Generic[R_co]):
     async def cancel_async(self, reason: str = "") -> CancelState:
         """`cancel` for asyncio."""
         job_id, alias = await self._target(blocking=False)
-        state = await self._tasks.async_client.cancel(self.queue, job_id, alias=alias, reason=reason)
-        return self._warn_if_gone(state)
+        return await self._tasks.async_client.cancel(self.queue, job_id, alias=alias, reason=reason)
 
     async def signal_async(self, name: str, value: object = None) -> Signal:
         """`signal` for asyncio."""
@@ -137,28 +134,17 @@ class Job(Generic[R_co]):
         job_id, alias = await self._target(blocking=False)
         return await self._tasks.async_client.reschedule(self.queue, job_id, delay, alias=alias)
 
-    @property
-    def _waits_for_outbox(self) -> bool:
-        return bool(self.alias) and self._tasks._policy.since_0_6
-
-    def _warn_if_gone(self, state: CancelState) -> CancelState:
-        if state == "gone" and self.alias and not self._waits_for_outbox:
-            warn_once(
-                'a cancel by alias found no job; only strict="0.6" looks in an outbox', queue=self.queue
-            )
-        return state
-
     async def _result(
         self, call: MakeCall, job: Json, timeout: Duration | None, on_progress: Callable[[str], object] | None
     ) -> Any:
         arguments = job, timeout, on_progress, self._returns, self._require_kind
-        if self._waits_for_outbox:
+        if self.alias:
             return await after_outbox(call, wait_for_result, *arguments)
         return await wait_for_result(call, *arguments)
 
     async def _find(self, blocking: bool) -> JobInfo:
         tasks = self._tasks
-        if self._waits_for_outbox:
+        if self.alias:
             job = job_fields(self.queue, self.id, self.alias)
             if blocking:
                 return self._own(tasks.client._run_calls(after_outbox, find_job, job))
@@ -169,16 +155,9 @@ class Job(Generic[R_co]):
 
     async def _target(self, blocking: bool) -> tuple[str, str]:
         """The id or alias for a call that changes the job. A checked alias is replaced, since it can move."""
-        is_enforced = self._tasks._policy.since_0_6
-        if not (self.alias and (is_enforced or self._task)):
-            return self.id, self.alias
-        try:
-            found = await self._find(blocking)
-        except QueratorError:
-            if is_enforced:
-                raise
-            return "", self.alias  # The earlier modes look the job up only in order to warn.
-        return (found.id, "") if is_enforced and found.id else ("", self.alias)
+        if self.alias and (found := await self._find(blocking)).id:
+            return found.id, ""
+        return self.id, self.alias
 
     def _own(self, found: JobInfo) -> JobInfo:
         if found.status != "gone":
@@ -187,20 +166,17 @@ class Job(Generic[R_co]):
 
     def _require_kind(self, kind: str) -> None:
         if self.alias and self._task and kind != self._task:
-            problem = (
+            raise LookupError(
                 f"the alias {self.alias!r} belongs to a job of the kind {kind!r}, not {self._task!r}; "
                 "give each task its own aliases, or use tasks.job for a job of any kind"
             )
-            if self._tasks._policy.since_0_6:
-                raise LookupError(problem)
-            warn_of_cause('strict="0.6" would refuse this handle', self._task, kind, problem)
 
     def _checked_signal(self, name: str, value: object) -> object:
         task = self._tasks._by_name.get(self._task)
         policy = task._policy if task else self._tasks._policy
         text = write_value("signal", value, named_zones=policy.named_zones)
         if loss := loss_in(value, text, UNDECLARED, "signal"):
-            loss.refuse_or_warn(policy.since_0_6, self._task, f"the signal {name!r}")
+            raise TypeError(str(loss))
         return read_value(text) if policy.named_zones else value
 
 

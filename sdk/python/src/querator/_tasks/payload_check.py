@@ -2,7 +2,7 @@
 
 import inspect
 import json
-from collections.abc import Callable, Iterator, Mapping, Sequence
+from collections.abc import Callable, Mapping, Sequence
 from contextlib import suppress
 from functools import cached_property
 from typing import Any, TypedDict, get_args, get_origin, get_type_hints
@@ -10,14 +10,13 @@ from typing import Any, TypedDict, get_args, get_origin, get_type_hints
 from .._base import Json
 from .._base.outputs import Done, Split
 from .._base.signatures import resolving_annotations, signature_of
-from .._base.strictness import refuse_or_warn
 from .._steps.item import Item
 from .._steps.policy import Policy
-from .._values.declared_types import has_fields, options_at, require_json_type
+from .._values.declared_types import has_fields, require_json_type
 from .._values.loss_check import find_loss
 from .._values.payloads import parse_for, to_json, to_json_with_zones, writable
 from .._values.type_check import convert
-from .._values.unknown_fields import changes, drop_retired, unknown_fields
+from .._values.unknown_fields import drop_retired, unknown_fields
 
 
 class TaskTypes:
@@ -56,24 +55,17 @@ class TaskTypes:
 
     def write(self, args: Sequence[object], kwargs: Mapping[str, object], policy: Policy) -> Json:
         """Returns the payload. It raises `TypeError` for arguments that a worker would reject."""
-        refusal = None
         try:
             arguments = self._bind(args, kwargs)
             if self._is_plain(arguments):
                 return arguments
             payload: Json = writable(arguments, self._payload)
             text = (to_json_with_zones if policy.named_zones else to_json)(payload)
-            received = self.read(parsed := self.parse(text.encode()))
-            loss = find_loss(arguments, text, received, self._payload, "", self._retired)
-            if loss and not policy.since_0_6 and (change := next(self._changes(arguments, parsed), None)):
-                advice = "declare it in the task's annotations, or convert it"
-                refusal = TypeError(f"wrong arguments for the task {self._name!r}: {change}; {advice}")
-            elif loss:
-                loss.refuse_or_warn(policy.since_0_6, self._name, "the arguments")
+            received = self.read(self.parse(text.encode()))
+            if loss := find_loss(arguments, text, received, self._payload, "", self._retired):
+                raise TypeError(str(loss))
         except (TypeError, ValueError, ArithmeticError) as error:
             raise TypeError(f"wrong arguments for the task {self._name!r}: {error}") from None
-        if refusal:
-            refuse_or_warn(bool(policy.strict), refusal)
         return json.loads(text) if policy.named_zones else payload
 
     def parse(self, data: bytes) -> object:
@@ -92,13 +84,6 @@ class TaskTypes:
         if not arguments.keys() >= self._required:
             self._signature.bind(**arguments)  # Raises an error that names the missing argument.
         return arguments
-
-    def _changes(self, sent: Json, parsed: object) -> Iterator[str]:
-        """The losses that `strict=True` already refuses."""
-        for name, received in self.read(parsed).items():
-            yield from changes(sent[name], received, options_at((self._payload,), name), name)
-        for field in self.unknown(parsed):
-            yield f"{field} would be dropped"
 
     def _bind(self, args: Sequence[object], kwargs: Mapping[str, object]) -> Json:
         """Names the arguments, in the order of the parameters. Only errors need the slow `Signature.bind`."""

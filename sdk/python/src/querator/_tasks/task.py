@@ -129,8 +129,8 @@ class Task(Generic[P, R_co]):
         return self._shared_item(args, kwargs)
 
     def outbox_row(self, /, *args: P.args, **kwargs: P.kwargs) -> OutboxRow:
-        """Returns a row for the outbox table, as `outbox_row` does with `strict`."""
-        return write_row(self._tasks.queue, self._shared_item(args, kwargs), strict=True)
+        """Returns a row for the outbox table, as `outbox_row` does."""
+        return write_row(self._tasks.queue, self._shared_item(args, kwargs))
 
     @overload
     def job(self: Task[P, _Output], job_id: str = "", *, alias: str = "") -> Job[Any]: ...
@@ -141,8 +141,8 @@ class Task(Generic[P, R_co]):
     def job(self, job_id: str = "", *, alias: str = "") -> Job[Any]:
         """The handle of a job of this task, by its id or alias. This method makes no call.
 
-        With `strict="0.6"`, the handle's methods raise `LookupError` if the alias belongs to a job of another
-        kind. They look the job up first, which needs the permission for `Client.find`.
+        The handle's methods raise `LookupError` if the alias belongs to a job of another kind. They look the
+        job up first, which needs the permission for `Client.find`.
         """
         job_fields(self._tasks.queue, job_id, alias)
         return Job(self._tasks, self._types.result, job_id, alias, task=self.name)
@@ -168,8 +168,8 @@ class Task(Generic[P, R_co]):
         """Returns a copy of the task whose jobs have these options. `NewItem` explains them.
 
         `unique` and `replace` compare only jobs of this task, and never their arguments: the stored key is
-        the task's name, followed by a colon and `unique_key` if you give one. With strict tasks,
-        `protect_started` is true by default.
+        the task's name, followed by a colon and `unique_key` if you give one. `protect_started` is true by
+        default, so that a duplicate never displaces a workflow that has begun.
         """
         given = {name: each for name, each in locals().items() if name != "self" and each is not None}
         task = copy.copy(self)
@@ -209,7 +209,7 @@ class Task(Generic[P, R_co]):
         return self._item(args, kwargs)
 
     def _item(self, args: Sequence[object], kwargs: Json) -> TaskItem[Any]:
-        options: Json = {"protect_started": bool(self._policy.strict)} | self._options
+        options: Json = {"protect_started": True} | self._options
         options.pop("idempotency_key", None)
         if (key := options.get("unique_key", "")) != "":
             options["unique_key"] = f"{self.name}:{key}"
@@ -228,8 +228,6 @@ class Task(Generic[P, R_co]):
             # The worker of the last attempt crashed, so it could not reject the job.
             cause = item.failures[-1].error if item.failures else item.error
             raise Reject(f"the task has used its {limit} attempts: {cause or 'the lease ran out'}")
-        item._attempt.is_last |= item.attempts == limit
-        item._strict = bool(self._policy.strict)
         parsed = decoded(self._types.parse, item.data)
         if unknown := decoded(self._types.unknown, parsed):
             leave_unknown_arguments(item, unknown)

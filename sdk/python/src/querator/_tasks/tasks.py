@@ -16,7 +16,7 @@ from .._client.items import Produced
 from .._client.jobs import job_fields
 from .._client.queues import write_options, write_settings
 from .._client.schedules import Schedule, checked_run_options
-from .._steps.policy import Policy, Strictness
+from .._steps.policy import Policy
 from .._steps.retries import ErrorTypes, Retries, require_error_types
 from .._worker.handlers import Handler, Middleware
 from .._worker.worker import Worker
@@ -49,7 +49,6 @@ class Tasks:
         flow: Flow | None = None,
         drop_expired: bool | None = None,
         tags: Mapping[str, str] | None = None,
-        strict: Strictness = False,
         in_transaction: Callable[[], bool] | None = None,
         topic: bool = False,
         strict_order: bool | None = None,
@@ -60,17 +59,12 @@ class Tasks:
         worker applies the settings when it starts. A producer uses them only to create a missing queue.
         A publisher needs `topic=True`, or it would create an ordinary queue if it starts before its topic.
 
-        `strict` names the release whose checks you want. Use `"0.6"` in new programs: a step's error ends the
-        attempt, a value that would arrive changed is refused, and a job that the worker's code cannot read is
-        given back. Unique jobs have `protect_started`, so that a duplicate never displaces a workflow that
-        has begun. `True` means the checks of 0.5.0. A check that is off logs one warning for each cause.
-
         `in_transaction` is called before and after each step, and before `save`, in the caller's thread and
         context. If it returns true, the job is rejected, because a rollback would undo a stored step.
         """
         if not isinstance(queue, str) or not queue.strip():
             raise ValueError(f"queue must be a name, not {queue!r}")
-        self._policy = Policy(strict, in_transaction, is_task=True)
+        self._policy = Policy(in_transaction)
         settings = write_settings(
             dead_queue,
             partitions,
@@ -94,17 +88,6 @@ class Tasks:
         """By the kind of their own jobs."""
         self._client = client._as(Client) if isinstance(client, AsyncClient) else client
         self._async_client = client if isinstance(client, AsyncClient) else None
-
-    @property
-    def strict(self) -> Strictness:
-        """The strictness of the tasks."""
-        return self._policy.strict
-
-    @strict.setter
-    def strict(self, strict: Strictness) -> None:
-        self._policy = dataclasses.replace(self._policy, strict=strict)
-        for task in self._by_name.values():
-            task._policy = dataclasses.replace(task._policy, strict=strict)
 
     @property
     def client(self) -> Client:

@@ -41,13 +41,10 @@ class History:
         """Each write of a cursor or of a loop's state, with the step that made it, if any."""
         self.calls: dict[str, int] = {}
         """For each step and wait, how many states had been written when the job first reached it."""
-        self.optional: set[str] = set()
-        """The calls that followed an error whose step was retried, such as an alert."""
         self.errors: dict[str, Exception] = {}
         self.uses_threads = False
         self.splits_by_hand = False
         """The handler has returned a `Split`, so it cannot run straight through."""
-        self._calls_before_error: dict[str, int] = {}
         self._thread = threading.current_thread()
 
     async def reached(self, call: StepCall, name: str) -> None:
@@ -68,10 +65,6 @@ class History:
             earlier = json.loads(self.outcomes.get((name, False), {}).get("value", "[]"))
             places = dict(earlier + json.loads(stored["value"]))
             stored = {**stored, "value": json.dumps(list(places.items()))}
-        elif "querator:failed:" in name:
-            start = self._calls_before_error.setdefault(name, len(self.calls))
-            if stored["value"] == "null":
-                self.optional.update(list(self.calls)[start:])
         elif name.startswith(LOOP_PREFIX) or (request.get("replace") and "querator:attempts:" not in name):
             step = in_step.get()
             self.states.append((stored, step.outermost if step else ""))
@@ -79,9 +72,9 @@ class History:
         self.outcomes[name, stored["signal"]] = stored
 
     def note_errors(self, item: Item[Any]) -> None:
-        """An error that the handler catches just before it returns is never stored."""
+        """A handler can replace a step's error with its own `Reject`. Replays need that error again."""
         journal = item._attempt.journal
-        self.errors = journal.rule.take_errors() if journal else {}
+        self.errors = journal.errors.take_errors() if journal else {}
 
     def replays(self, verdict: Verdict) -> Iterator[Replay]:
         """`verdict` is that of the job's latest attempt."""
@@ -166,7 +159,7 @@ class Replay:
         if replayed.action != self._action and replayed.error:
             return f"fails ({replayed.error})"
         for name, states in self._history.calls.items():
-            if states >= self._start and name not in self._calls and name not in self._history.optional:
+            if states >= self._start and name not in self._calls:
                 return f"skips {_shown(name)}"
         return "" if replayed.action == self._action else f"ends with the action {replayed.action!r}"
 

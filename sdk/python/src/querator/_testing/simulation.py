@@ -231,7 +231,7 @@ class Simulation:
     def _item_of(self, job: FakeJob, attempts: int) -> Item[Any]:
         fields = {**copy.deepcopy(job.fields), "id": job.id, "attempts": attempts, "error": job.error}
         if self._jobs.keeps(job.queue):
-            fields |= LEASE_FIELDS | {"last_attempt": self._jobs.is_last_attempt(job.queue, attempts)}
+            fields |= LEASE_FIELDS
             if self._batch_sizes[job.queue]:  # A batch handler cannot load them to find out.
                 fields["has_checkpoints"] = bool(job.checkpoints.stored)
         item = self._handlers[job.queue].read_item(job.queue, 0, fields)
@@ -265,8 +265,7 @@ class Simulation:
             # A handler may save the same value at every start, and must get past it the second time.
             write = (job, repr({**fields, "releases": 0}))
             # A crash after a write that only explains the attempt's ending would undo that ending.
-            is_diagnosis = item._attempt.is_concluded and item._attempt.policy.since_0_6
-            is_diagnosis |= fields.get("name") in (UNREACHED, ACCEPTED)
+            is_diagnosis = item._attempt.is_concluded or fields.get("name") in (UNREACHED, ACCEPTED)
             may_crash = self._crash_after_steps and call == "queue.checkpoint" and not is_diagnosis
             if may_crash and write not in self._crashed:
                 self._crashed.add(write)

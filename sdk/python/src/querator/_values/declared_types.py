@@ -193,7 +193,7 @@ def fields_of_flat_record(wanted: Any) -> frozenset[str]:
 
 @functools.lru_cache(maxsize=1024)
 def is_basic(wanted: Any) -> bool:
-    """Whether its values can be written without knowing the type. Version 0.4 decoded only these types."""
+    """Whether its values can be written without knowing the type."""
     return all(map(_is_basic_part, _parts(wanted)))
 
 

@@ -12,7 +12,6 @@ from itertools import chain
 from typing import Any, NamedTuple
 
 from .._base.parts import read_value
-from .._base.strictness import warn_of_cause
 from . import pydantic_models
 from .declared_types import LISTS, Options, base_of, has_fields, options_at, options_of, require_json_type
 from .job_handles import is_handle
@@ -40,11 +39,6 @@ class Loss(NamedTuple):
 
     def __str__(self) -> str:
         return f"{self.path} would not arrive as it was sent: {self.why}; {self.remedy}"
-
-    def refuse_or_warn(self, refuses: bool, kind: str, subject: str) -> None:
-        if refuses:
-            raise TypeError(str(self))
-        warn_of_cause('strict="0.6" would refuse this value', kind, self.why, f"{subject}: {self}")
 
 
 def is_certain(value: object, wanted: Any) -> bool:

@@ -4,13 +4,11 @@ import functools
 import inspect
 import json
 from collections.abc import Awaitable, Callable, Coroutine
-from types import NoneType, SimpleNamespace
+from types import SimpleNamespace
 from typing import Any, NoReturn, get_args, get_origin, get_type_hints
 
 from .._base.parts import read_value
 from .._base.signatures import annotations_of, is_routine, signature_of
-from .._base.strictness import refuse_or_warn, warn_once
-from .declared_types import is_basic
 from .declared_types import require_json_type as require_json_type
 from .payloads import PAYLOAD_RULE, decode, to_json, to_json_with_zones, writable
 from .type_check import convert
@@ -55,16 +53,16 @@ def read_typed(text: str, wanted: Any) -> Any:
     return decode(text.encode(), "json", wanted)
 
 
-def return_type(function: Callable[..., object], strict: bool = False) -> Any:
-    """The type of a step's value. With `strict`, an annotation that cannot be applied raises `TypeError`."""
-    return _applied_annotation(function, "return", strict)
+def return_type(function: Callable[..., object]) -> Any:
+    """The type of a step's value. An annotation that cannot be applied raises `TypeError`."""
+    return _applied_annotation(function, "return")
 
 
-def argument_type(function: Callable[..., object], strict: bool = False) -> Any:
+def argument_type(function: Callable[..., object]) -> Any:
     """Like `return_type`, for the first parameter."""
     if not _annotations(function):
         return Any
-    return _applied_annotation(function, next(iter(signature_of(function).parameters), ""), strict)
+    return _applied_annotation(function, next(iter(signature_of(function).parameters), ""))
 
 
 def annotation_of(function: Callable[..., object], name: str) -> Any:
@@ -90,29 +88,13 @@ def _annotations(function: Callable[..., object]) -> dict[str, object]:
     return annotations_of(function if is_routine(function) else _definition(function))
 
 
-def _applied_annotation(function: Callable[..., object], name: str, strict: bool) -> Any:
+def _applied_annotation(function: Callable[..., object], name: str) -> Any:
     try:
-        if (wanted := annotation_of(function, name)) is Any:
-            return Any
-        require_json_type(wanted, handles=name == "return")
+        if (wanted := annotation_of(function, name)) is not Any:
+            require_json_type(wanted, handles=name == "return")
     except (NameError, TypeError) as error:
-        problem = f"{_describe(function, name)} cannot be applied: {error}"
-        refuse_or_warn(strict, TypeError(f"{problem}; change it, or wrap the function in a lambda"))
-        return Any
-    if strict or _applies_by_default(function, name, wanted):
-        return wanted
-    if wanted not in (NoneType, str, int, bool):  # Plain JSON is the same for these.
-        warn_once("only strict mode applies this annotation", annotation=_describe(function, name))
-    return Any
-
-
-def _applies_by_default(function: Callable[..., object], name: str, wanted: Any) -> bool:
-    """Programs that were written for version 0.4 may rely on plain JSON in all other cases."""
-    try:
-        return is_routine(function) and is_basic(wanted) and get_type_hints(function)[name] == wanted
-    except NameError, TypeError:
-        return False
-
-
-def _describe(function: Callable[..., object], name: str) -> str:
-    return f"the {name!r} annotation of {_definition(function).__qualname__}"
+        raise TypeError(
+            f"the {name!r} annotation of {_definition(function).__qualname__} cannot be applied: {error}; "
+            "change it, or wrap the function in a lambda"
+        ) from None
+    return wanted

@@ -54,7 +54,7 @@ class BatchHandlers(Handlers):
                 returned = self._call_handler(call, first, stack, result)
                 _accept(call, awaited(returned, wait) if inspect.isawaitable(returned) else returned)
         except BaseException as error:  # Even sys.exit() in a handler only fails its call.
-            result.fail(error, first)
+            result.fail(error)
         return result
 
     async def run_call_async(self, call: BatchCall) -> Result:
@@ -64,22 +64,20 @@ class BatchHandlers(Handlers):
                 returned = self._call_handler(call, first, stack, result)
                 _accept(call, await returned if inspect.isawaitable(returned) else returned)
         except BaseException as error:
-            result.fail(error, first)
+            result.fail(error)
         return result
 
     def _call_handler(self, call: BatchCall, first: BatchItem, stack: ExitStack, result: Result) -> object:
         route = self.route(first.queue, first.kind)
         if route is None:
-            call.refuse({at: _failure(item, self._unknown_kind(item)) for at, item in call.items.items()})
+            call.refuse({at: _failure(self._unknown_kind(item)) for at, item in call.items.items()})
             return None
         _decode(call, route)
         if not (items := list(call.items.values())):
             return None
         if all(item.cancelled for item in items):
             items[0].raise_if_cancelled()
-        result.trace = stack.enter_context(
-            self._telemetry[first.queue].process_batch(items, masked=self.policy.since_0_6)
-        )
+        result.trace = stack.enter_context(self._telemetry[first.queue].process_batch(items))
         if not first._in_test:  # A test manages the connections of its own thread.
             enter_frameworks(stack)
         return route.handler(items)
@@ -96,18 +94,16 @@ def _decode(call: BatchCall, route: _Route) -> None:
         try:
             item.payload = payload_of(item, route, _leave_to_newer_worker)
         except Suspended:  # The job has checkpoints, so it is left to a worker that can read it.
-            refused[position] = _failure(item, item._attempt.ending)
+            refused[position] = _failure(item._attempt.ending)
         except BaseException as error:
-            refused[position] = _failure(item, error)
+            refused[position] = _failure(error)
     if refused:
         call.refuse(refused)
 
 
 def _leave_to_newer_worker(item: Item[Any], unknown_fields: list[str]) -> None:
-    policy = item._attempt.policy
     reason = f"the payload does not fit this worker's code: {unknown_problem(unknown_fields)}"
-    delay = policy.unreadable_delay if policy.since_0_6 else policy.unknown_delay
-    raise Unreadable(delay, cut_text(reason, _REASON_BYTES_MAX), None)
+    raise Unreadable(item._attempt.policy.unreadable_delay, cut_text(reason, _REASON_BYTES_MAX), None)
 
 
 def _accept(call: BatchCall, returned: object) -> None:
@@ -116,14 +112,14 @@ def _accept(call: BatchCall, returned: object) -> None:
         raise TypeError("a batch handler cannot have results, follow-ups or parts")
     error = error_in(returned, is_batch=True)
     if isinstance(error, Reject):  # The handler has a bug, so splitting would find no bad item.
-        call.marks = {at: _failure(item, error) for at, item in call.items.items()}
+        call.marks = {at: _failure(error) for at in call.items}
         return
     if error is not None:
         raise error
-    call.marks = {at: _failure(item, item._mark) for at, item in call.items.items() if item._mark is not None}
+    call.marks = {at: _failure(item._mark) for at, item in call.items.items() if item._mark is not None}
 
 
-def _failure(item: BatchItem, error: BaseException) -> Result:
+def _failure(error: BaseException) -> Result:
     result = Result()
-    result.fail(error, item)
+    result.fail(error)
     return result

@@ -37,8 +37,8 @@ def log_if_last(item: Item[Any], result: Result, attempts_max: int | None, block
         return
     error, _, stack = failure.error.partition("\n")
     context = result.context or Context()  # It holds the tags and breadcrumbs that the handler gave Sentry.
-    stack, masked = stack if failure.cause is None else "", item._attempt.policy.since_0_6
-    context.run(log_error, message, failure.cause, stack, masked=masked, **about(item), error=error)
+    stack = stack if failure.cause is None else ""
+    context.run(log_error, message, failure.cause, stack, **about(item), error=error)
 
 
 def free_variables(result: Result | None) -> None:

@@ -84,10 +84,10 @@ class Result:
     context: Context | None = None
     """The context variables of a handler that has failed."""
 
-    def fail(self, error: BaseException, item: Item[Any]) -> None:
+    def fail(self, error: BaseException) -> None:
         self.raised.append(error)
         self.context = lasting_context()
-        self.verdict = verdict_of(error, masked=item._attempt.policy.since_0_6)
+        self.verdict = verdict_of(error)
 
     def accept(self, returned: object, raised: BaseException | None, item: Item[Any]) -> None:
         """Encodes the ending that a step has set, or else a `Done` or `Split` that the handler returned.
@@ -263,7 +263,7 @@ class Handlers:
                         raised = finish(conclude(item, raised, blocking=True))
                     result.accept(returned, raised, item)
             except BaseException as error:  # Even sys.exit() in a handler only fails its item.
-                result.fail(error, item)
+                result.fail(error)
         return result
 
     async def run_async(self, item: Item[Any]) -> Result:
@@ -283,7 +283,7 @@ class Handlers:
                         raised = await conclude(item, raised, blocking=False)
                     result.accept(returned, raised, item)
             except BaseException as error:
-                result.fail(error, item)
+                result.fail(error)
         return result
 
     def route(self, queue: str, kind: str) -> _Route | None:
@@ -304,11 +304,8 @@ class Handlers:
                 warn_of(item, "no handler for this kind; the item is given back", kind=item.kind, delay=delay)
                 raise GiveBack(delay)
             raise self._no_handler(item)
-        policy = item._attempt.policy = route.policy
-        if policy.since_0_6:
-            item.__class__ = WatchedItem
-        # `strict=True` of a task begins with the task's function, and does not cover middleware.
-        item._strict = policy.since_0_6 or (bool(policy.strict) and not policy.is_task)
+        item._attempt.policy = route.policy
+        item.__class__ = WatchedItem
         try:
             item.payload = payload_of(item, route, leave_unknown_arguments)
         except Reject:
@@ -335,9 +332,9 @@ def payload_of(
             parsed = None  # The code below reports it.
         if type(parsed) is dict and route.flat_fields.issuperset(parsed):
             return read_payload(item, convert_record, parsed, wanted, "payload")
-    if (policy.strict or policy.retired) and has_fields(wanted) and item.data.lstrip()[:1] in (b"{", b"["):
+    if has_fields(wanted) and item.data.lstrip()[:1] in (b"{", b"["):
         parsed = drop_retired(decoded(parse_for, item.data, wanted), wanted, policy.retired)
-        if policy.strict and (unknown := sorted(set(unknown_fields(parsed, options_of(wanted))))):
+        if unknown := sorted(set(unknown_fields(parsed, options_of(wanted)))):
             on_unknown_fields(item, unknown)
         if policy.retired:
             return read_payload(item, convert, parsed, wanted)

@@ -6,8 +6,8 @@ from typing import Any
 
 from .._base import Json
 from .._base.durations import as_text
+from .._base.log import warn_once
 from .._base.outputs import Done, Gather, Split
-from .._base.strictness import warn_once
 from .._base.telemetry import Carrier
 from .._base.verdicts import Reject
 from .._client.items import NewItem, write_item
@@ -48,7 +48,7 @@ def _write_or_reject(item: Item[Any], name: str, value: object, wanted: Any = An
     try:
         text = write_value(name, value, Any if wanted is UNDECLARED else wanted, policy.named_zones)
         if is_read and (loss := loss_in(value, text, wanted, name)):
-            loss.refuse_or_warn(policy.since_0_6, item.kind, f"the {name}")
+            raise TypeError(str(loss))
         return text
     except (TypeError, ValueError, RecursionError) as error:  # A retry would repeat the work, and fail again.
         raise Reject(

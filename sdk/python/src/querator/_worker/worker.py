@@ -15,7 +15,7 @@ from .._base.verdicts import Counts
 from .._client.async_client import AsyncClient
 from .._client.batching import ITEMS_MAX
 from .._client.client import Client
-from .._steps.policy import Policy, Strictness
+from .._steps.policy import Policy
 from .handler_runner import ThreadRunner
 from .handlers import NEEDS_BATCH_SIZE, AnyHandler, Handlers, Middleware
 from .health import HealthServer, health_address
@@ -65,7 +65,6 @@ class Worker:
         prefetch: int = 0,
         cancel_grace: Duration = 5,
         health: int | str | None = None,
-        strict: Strictness = False,
         in_transaction: Callable[[], bool] | None = None,
         failure_body: bool = False,
         named_zones: bool = False,
@@ -96,7 +95,7 @@ class Worker:
         - `cancel_grace`: how long a cancelled handler has to end. After that, it is logged as stuck, or its
           process is killed if you run the worker with `python -m querator module:worker --processes 4`.
         - `health`: a port or `"host:port"` on which to serve `/health/live` and `/health/ready`.
-        - `strict`, `in_transaction`: as for `Tasks`. Use `strict="0.6"` in new programs.
+        - `in_transaction`: as for `Tasks`.
         - `failure_body`, `named_zones`, `retired`: as for `Tasks.task`, for all handlers.
         - `batch_size`: the most items in a batch, 1 to 1,000. A batch is also full at 16 MiB of payloads. It
           takes one slot of `concurrency`, and `max_runtime` applies to each call of its handler. A batch
@@ -131,7 +130,7 @@ class Worker:
         if unknown_kind_delay is not None:
             unknown_kind_delay = positive_seconds("unknown_kind_delay", unknown_kind_delay)
         delay = unknown_kind_delay or Policy.unknown_delay
-        policy = Policy(strict, in_transaction, failure_body, named_zones, retired, unknown_delay=delay)
+        policy = Policy(in_transaction, failure_body, named_zones, retired, unknown_delay=delay)
         handlers_class = Handlers
         if batch_size:
             from .batch_handlers import BatchHandlers  # Other programs need not load the code for batches.

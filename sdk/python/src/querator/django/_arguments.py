@@ -12,13 +12,12 @@ from typing import Any
 from django.tasks import Task
 
 from .._base.signatures import signature_of
-from .._base.strictness import refuse_or_warn
 from .._values.payloads import to_json
 from .._values.unknown_fields import changes
 from ._records import Call
 
 
-def check_arguments(task: Task[..., Any], call: Call, strict: bool) -> None:
+def check_arguments(task: Task[..., Any], call: Call) -> None:
     """Refuses what would arrive changed, and what even a worker with this code would give back."""
     sent = [*call.args, *call.kwargs.values()]
     received = json.loads(to_json(sent))
@@ -26,7 +25,7 @@ def check_arguments(task: Task[..., Any], call: Call, strict: bool) -> None:
     if sent != received:
         problems += changes(sent, received, (), "arguments")
     if problems:
-        refuse_or_warn(strict, TypeError(f"wrong arguments for the task {task.module_path!r}: {problems[0]}"))
+        raise TypeError(f"wrong arguments for the task {task.module_path!r}: {problems[0]}")
 
 
 def unknown_arguments(task: Task[..., Any], call: Call) -> list[str]:

@@ -17,7 +17,7 @@ from django.tasks.signals import task_enqueued
 from .._base import Json
 from .._base.durations import Duration
 from .._base.errors import QueratorError
-from .._base.strictness import warn_once
+from .._base.log import warn_once
 from .._client.client import Client
 from .._client.items import NewItem
 from .._client.outbox import write_row
@@ -79,7 +79,7 @@ class QueratorBackend(BaseTaskBackend):
         priority = 1 + sum(task.priority < bound for bound in _PRIORITY_BOUNDS) if task.priority else None
         result = task_result(task, new_id(task.queue_name), TaskResultStatus.READY, call, History())
         call.args, call.kwargs = result.args, result.kwargs  # Django has converted these to JSON types.
-        check_arguments(task, call, bool(self._options.strict))
+        check_arguments(task, call)
         item = NewItem(
             call, kind=_registry.kind_of(task), alias=result.id, priority=priority, delay=run_after
         )
@@ -89,7 +89,7 @@ class QueratorBackend(BaseTaskBackend):
             task_enqueued.send(type(self), task_result=result)
 
         if databases := self._transactions_to_await():
-            write_row(task.queue_name, item, strict=True)  # An invalid item must raise before the commit.
+            write_row(task.queue_name, item)  # An invalid item must raise before the commit.
             after_commits(databases, store)
         else:
             store()
@@ -149,7 +149,7 @@ class QueratorBackend(BaseTaskBackend):
         )
         options = self._options
         declared = options.declaration(names[0]).settings
-        policy = Policy(options.strict, in_transaction, options.failure_body, declared=declared, is_task=True)
+        policy = Policy(in_transaction, options.failure_body, declared=declared)
         worker._handlers.add(TaskHandler(self, options).handle, "*", policy=policy)
         worker._plan.declarations.extend(map(self._options.declaration, names))
         return worker
@@ -168,7 +168,7 @@ class QueratorBackend(BaseTaskBackend):
         if database := self._options.outbox:
             from .models import Outbox  # Django may load the backend before the apps are ready.
 
-            Outbox.objects.using(database).create(**write_row(queue, item, strict=True))
+            Outbox.objects.using(database).create(**write_row(queue, item))
             return
         try:
             self.client.produce_all(queue, [item])

@@ -45,17 +45,15 @@ class TaskHandler:
         self._worker_id = f"{socket.gethostname()[:50]}-{os.getpid()}"
 
     def handle(self, item: Item[bytes]) -> Done:
-        policy = item._attempt.policy
         if (task := _registry.find(item.kind)) is None:
             message = "no Django task has this name; the job is given back; is its module missing in IMPORTS?"
             warn_of(item, message, kind=item.kind)
-            raise GiveBack(policy.unknown_delay)
-        item._strict = bool(policy.strict)
+            raise GiveBack(item._attempt.policy.unknown_delay)
         call = decoded(read_call, item.data)
         drop_retired(task, call, self._retired.get(item.kind, ()))
         if unknown := unknown_arguments(task, call):
             leave_unknown_arguments(item, unknown)
-        if policy.since_0_6 and item._attempt.had_checkpoints:  # Django reports the TypeError of a new job.
+        if item._attempt.had_checkpoints:  # Django reports the TypeError of a new job.
             read_payload(item, require_arguments, task, call)
         task = as_enqueued(task, self._alias, item.queue, call)
         result_id = id_of(item.queue, item.origin, item.alias)
@@ -70,7 +68,7 @@ class TaskHandler:
         task_started.send_robust(self._sender, task_result=running)
         has_run = False
         try:
-            returned = (_run_to_end if policy.since_0_6 else _run)(running, item)
+            returned = _run_to_end(running, item)
             failure = error_in(returned)
             # These would end the attempt anyway, but only after `task_finished` had reported a success.
             item.raise_if_cancelled()
@@ -81,19 +79,19 @@ class TaskHandler:
             has_run = True
             text = write_value("result", value := normalize_json(returned))
             if loss := loss_in(value, text, Any, "result"):
-                loss.refuse_or_warn(policy.since_0_6, item.kind, "the result")
+                raise TypeError(str(loss))
         except BaseException as error:
             # Receivers are called inside `except`, because Django's own receiver logs `sys.exc_info()`.
             if _is_interrupted(item, error):
                 self._finished(result(TaskResultStatus.READY))
                 raise
-            history.fail(error, item.data, masked=policy.since_0_6)
+            history.fail(error, item.data)
             _store(item, history)
             if not has_run and self._is_retried(item, error):
                 self._finished(result(TaskResultStatus.READY))
                 raise
             self._finished(result(TaskResultStatus.FAILED, finished_at=now()))
-            reason = error_text(verdict_of(error, masked=policy.since_0_6))
+            reason = error_text(verdict_of(error))
             rejection = stored_rejection(reason) if has_run else Reject(reason)
             rejection._logged = True
             raise rejection from error

@@ -13,7 +13,7 @@ from .._base import Json
 from .._base.durations import parse
 from .._base.errors import QueratorError
 from .._client.client import Client
-from .._steps.policy import require_retired, require_strictness
+from .._steps.policy import require_retired
 from .._tasks.declaration import Declaration
 from .._tasks.tasks import Tasks
 from .._transport.connection import MakeCall
@@ -27,7 +27,6 @@ _OPTIONS = (
     "MAX_ATTEMPTS",
     "QUEUE_SETTINGS",
     "IMPORTS",
-    "STRICT",
     "FAILURE_BODY",
     "RETIRED",
 )
@@ -49,7 +48,6 @@ class Options:
             self.client = _clients.setdefault(client._settings, client)
             self.outbox = _database(given.get("OUTBOX"))
             self.on_commit = _switch(given, "ON_COMMIT") if "ON_COMMIT" in given else None
-            self.strict = require_strictness(given.get("STRICT", False), "STRICT")
             self.failure_body = _switch(given, "FAILURE_BODY")
             self.retired = _retired(given.get("RETIRED", {}))
             self.imports = _modules(given.get("IMPORTS", ()))
@@ -136,8 +134,6 @@ def _attempts(attempts: object) -> int:
 
 
 def _queue_settings(given: Mapping[str, Any], attempts: int) -> Json:
-    if "strict" in given:
-        raise ValueError("strict is not a queue setting; use the option STRICT")
     if given.get("topic"):
         raise ValueError("the queue of a task cannot be a topic, because a topic has no workers")
     if "in_transaction" in given:

@@ -67,18 +67,18 @@ class History:
         self.worker_ids = [*self.worker_ids, worker_id][-_WORKERS_MAX:]
         self.last_failed = False
 
-    def fail(self, error: BaseException, payload: bytes, masked: bool = False) -> None:
+    def fail(self, error: BaseException, payload: bytes) -> None:
         self.last_failed = True
-        self.errors.append(task_error(error, masked))
+        self.errors.append(task_error(error))
         while len(self.errors) > _ERRORS_MAX or _size(self.errors) > _ERRORS_BYTES_MAX:
             del self.errors[0]
         if _size(text := payload[:_CALL_BYTES_MAX].decode(errors="replace")) <= _CALL_BYTES_MAX:
             self.payload = text
 
 
-def task_error(error: BaseException, masked: bool = False) -> TaskError:
+def task_error(error: BaseException) -> TaskError:
     text = "".join(format_exception(error))
-    text = (without_credentials(text) if masked else text).encode(errors="replace").decode()
+    text = without_credentials(text).encode(errors="replace").decode()
     if len(text) > _TRACEBACK_CHARACTERS_MAX:
         half = _TRACEBACK_CHARACTERS_MAX // 2
         text = f"{text[:half]}\n  ...\n{text[-half:]}"

@@ -12,7 +12,7 @@ DATABASES = {
 TASKS: dict[str, Any] = {
     "default": {"BACKEND": BACKEND, "QUEUES": [], "OPTIONS": {"IMPORTS": ["webshop.elsewhere"]}},
     "outbox": {"BACKEND": BACKEND, "QUEUES": [], "OPTIONS": {"OUTBOX": True}},
-    "strict": {"BACKEND": BACKEND, "QUEUES": [], "OPTIONS": {"ON_COMMIT": True, "STRICT": True}},
+    "on_commit": {"BACKEND": BACKEND, "QUEUES": [], "OPTIONS": {"ON_COMMIT": True}},
     "retrying": {
         "BACKEND": BACKEND,
         "QUEUES": [],

@@ -17,7 +17,6 @@ from support import typed
 from typing_extensions import TypedDict
 
 from querator import NewItem, QueratorError, RetryLater, Tasks, Worker, current_item
-from querator._base.strictness import warn_once
 from querator._values.stored_values import argument_type, read_typed, return_type
 from querator.testing import Simulation, run_item
 
@@ -59,21 +58,15 @@ class Tolerant(BaseModel):
     model_config = ConfigDict(extra="ignore")
 
 
-@pytest.fixture(autouse=True)
-def forget_warnings():
-    warn_once.cache_clear()
-
-
-def echo_task(wanted, strict=True):
+def echo_task(wanted):
     def echo(value: wanted) -> wanted:
         seen.append(value)
         return value
 
-    seen, tasks = [], Tasks("q", keep=60, strict=strict)
+    seen, tasks = [], Tasks("q", keep=60)
     return tasks, tasks.task(echo), seen
 
 
-@pytest.mark.parametrize("strict", [True, False])
 @pytest.mark.parametrize(
     ("wanted", "value"),
     [
@@ -99,8 +92,8 @@ def echo_task(wanted, strict=True):
         (Filter, Filter(value={"a": [1.5, None]})),
     ],
 )
-def test_an_argument_and_a_result_keep_their_declared_type(wanted, value, strict, caplog):
-    tasks, echo, seen = echo_task(wanted, strict)
+def test_an_argument_and_a_result_keep_their_declared_type(wanted, value, caplog):
+    tasks, echo, seen = echo_task(wanted)
     with Simulation(tasks) as simulation:
         job = echo.enqueue(value)
         simulation.run()
@@ -151,25 +144,22 @@ def test_bytes_are_never_mistaken_for_text():
 @pytest.mark.parametrize(
     ("wanted", "value", "problem"),
     [
-        (dict, {1: "a"}, "value has a key of type int, which would arrive as str"),
-        (list[dict[str, str]], [{"1": "a", 1: "b"}], "has a key of type int"),
-        (Any, NOON, "value is of type datetime, but would arrive as str"),
-        (dict[str, Any], {"a": [Colour.RED]}, "Colour, but would arrive as int"),
-        (Any, (1, 2), "tuple, but would arrive as list"),
-        (date | str, "2030-01-02", "str, but would arrive as date"),
-        (Scan, SignedScan(Path("a")), "SignedScan, but would arrive as Scan"),
-        (Filter, Filter(value=NOON), "value.value is of type datetime"),
-        (Page, {"image": b"", "dpi": 300}, "value.dpi would be dropped"),
+        (dict, {1: "a"}, "value would not arrive as it was sent: a key of type int would become text"),
+        (list[dict[str, str]], [{"1": "a", 1: "b"}], "a key of type int"),
+        (Any, NOON, "from datetime to str"),
+        (dict[str, Any], {"a": [Colour.RED]}, "from Colour to int"),
+        (Any, (1, 2), "from tuple to list"),
+        (date | str, "2030-01-02", "from str to date"),
+        (Scan, SignedScan(Path("a")), "from SignedScan to Scan"),
+        (Filter, Filter(value=NOON), "value.value would not arrive"),
+        (Page, {"image": b"", "dpi": 300}, "value.dpi would not arrive"),
     ],
 )
-def test_an_argument_that_would_change_is_refused_or_logged_once(wanted, value, problem, caplog):
-    _, strict, _ = echo_task(wanted)
-    for method in (strict.item, strict.outbox_row):
+def test_an_argument_that_would_change_is_refused(wanted, value, problem):
+    _, echo, _ = echo_task(wanted)
+    for method in (echo.item, echo.outbox_row):
         with pytest.raises(TypeError, match=problem):
             method(value)
-    _, lenient, _ = echo_task(wanted, strict=False)
-    assert lenient.item(value) == lenient.item(value)
-    assert [problem in each for each in caplog.messages] == [True]
 
 
 @pytest.mark.parametrize(
@@ -190,16 +180,13 @@ def test_an_argument_may_become_its_declared_type(wanted, value, arrived):
         (dict[str, Filter], {"value": {"a": {"dry_run": True}}}, "value[].dry_run"),
     ],
 )
-def test_an_unknown_argument_is_given_back_or_logged_once(wanted, payload, unknown, caplog):
+def test_an_unknown_argument_is_given_back(wanted, payload, unknown, caplog):
     item = NewItem(payload, kind="echo")
-    lenient, _, _ = echo_task(wanted, strict=False)
-    assert [run_item(lenient, item).action for _ in range(2)] == ["complete"] * 2
-    assert [each.querator["arguments"] for each in caplog.records] == [unknown]
-
-    strict, _, seen = echo_task(wanted)
-    verdict = run_item(strict.worker(unknown_kind_delay=3), item)
+    tasks, _, seen = echo_task(wanted)
+    verdict = run_item(tasks.worker(unknown_kind_delay=3), item)
     assert (verdict.action, verdict.delay, seen) == ("release", 3, [])
     assert "the job is given back" in caplog.text
+    assert f"does not know {unknown}" in verdict.error
 
 
 def test_a_renamed_argument_is_given_back_instead_of_being_rejected_as_missing():
@@ -210,21 +197,19 @@ def test_a_model_can_choose_to_ignore_unknown_fields():
     assert run_item(echo_task(Tolerant)[0], NewItem({"value": {"a": 1}}, kind="echo")).action == "complete"
 
 
-def test_the_annotations_of_steps_are_applied_refused_or_logged(caplog):
+def test_the_annotations_of_steps_are_applied_or_refused():
     def names(ids: Iterable[UUID]) -> dict[int, str]: ...
     def day(session: "OnlyForTypeCheckers") -> date: ...  # noqa: F821
     def later() -> Awaitable[date]: ...
     def numbers() -> set[int]: ...
 
     applied = [names, functools.partial(names, []), Tasks("q").task(names), day, later]
-    assert [return_type(each, True) for each in applied] == [dict[int, str]] * 3 + [date] * 2
-    assert [argument_type(each, True) for each in (names, sum, list)] == [Iterable[UUID], Any, Any]
+    assert [return_type(each) for each in applied] == [dict[int, str]] * 3 + [date] * 2
+    assert [argument_type(each) for each in (names, sum, list)] == [Iterable[UUID], Any, Any]
     with pytest.raises(TypeError, match="numbers cannot be applied"):
-        return_type(numbers, True)
+        return_type(numbers)
     with pytest.raises(TypeError, match="OnlyForTypeCheckers"):
-        argument_type(day, True)
-    assert {return_type(each) for each in [*applied, numbers] * 2} == {Any}
-    assert len(caplog.records) == 4
+        argument_type(day)
 
 
 def verdict_after(function, **options):
