@@ -50,6 +50,7 @@ def test_a_caught_error_is_the_tasks_own(queue, function):
     result = run(backend(), queue, function)
     assert (result.status, [each.exception_class for each in result.errors]) == ("FAILED", [OSError])
     assert effects == ["card"]
+    assert "give that step attempts and catch Reject" in result.errors[0].traceback
     for limit, attempts in (2, None), (1, 2):
         assert run(backend(MAX_ATTEMPTS=limit), queue, function, attempts).status == "SUCCESSFUL"
         assert effects == ["card", "card", "ship"]

@@ -84,6 +84,7 @@ def test_no_fallback_follows_a_cancelled_step(attempts):
     verdict = run_item(handle, 0)
     assert (verdict.action, effects) == ("retry", [])
     assert "put a timeout or a race inside" in verdict.error
+    assert "attempts" not in verdict.error
 
 
 @pytest.mark.parametrize("attempts", [None, 2])
@@ -152,7 +153,7 @@ def test_an_error_in_a_thread_that_nobody_joins_fails_the_attempt():
 
     started = threading.Event()
     with ThreadPoolExecutor(1) as pool:
-        assert run_item(handle, 0).error == "OSError: declined"
+        assert run_item(handle, 0).error.startswith("OSError: declined\n")
 
 
 @pytest.mark.filterwarnings("ignore:coroutine .* was never awaited")
@@ -269,3 +270,46 @@ def test_the_log_advises_a_cleanup_only_after_a_cancel(caplog, message, advice):
 
     run_item(handle, 0)
     assert advice in caplog.text
+
+
+def with_long_cause():
+    error = OSError("é" * 3000)
+    error.__cause__ = ValueError("é" * 3000)
+    return error
+
+
+@pytest.mark.parametrize("make_error", [OSError, with_long_cause, lambda: RetryLater(0, "busy")])
+@pytest.mark.parametrize("has_fallback", [False, True])
+def test_a_job_that_dies_after_a_caught_error_says_so(world, make_error, has_fallback):
+    def handle(item):
+        try:
+            item.once("card", Effects().step("card", make_error()))
+        except Exception:
+            if has_fallback:
+                item.once("invoice", list)
+
+    with pytest.raises(Dead) as dead:
+        world(handle).result()
+
+    note = "that of 'card' and tried to continue. To recover, give that step attempts and catch Reject"
+    assert dead.value.error.count(note) == 1
+
+
+@pytest.mark.parametrize("attempts", [None, 1])
+def test_a_job_that_dies_after_a_step_has_caught_an_inner_error_says_so(attempts):
+    def handle(item):
+        def pay():
+            with suppress(ZeroDivisionError):
+                item.once("card", lambda: 1 / 0)
+
+        item.once("pay", pay, attempts=attempts)
+
+    with pytest.raises(Dead, match="the step 'pay' caught or ignored that of an inner step"):
+        simulated(handle).result()
+
+
+def test_an_error_that_nobody_has_caught_has_no_such_note():
+    assert (
+        run_item(lambda item: item.once("card", lambda: 1 / 0), 0).error
+        == "ZeroDivisionError: division by zero"
+    )

@@ -5,11 +5,14 @@ import re
 import traceback
 from collections.abc import Sequence
 from contextlib import suppress
+from itertools import filterfalse
 
 _EXCEPTIONS_MAX = 8
 _NESTED_CHARACTERS_MAX = 600  # A node keeps 2,000 bytes, and a long outer message must not hide its cause.
 _TRACES_MAX = 3
 _MESSAGE_CHARACTERS_MAX = 2000
+_CAUGHT = "A step's error ends the attempt, but "
+_BEFORE_NOTE_BYTES_MAX = 1200
 _CREDENTIALS = [
     re.compile(each, re.IGNORECASE | re.ASCII)
     for each in (
@@ -65,7 +68,30 @@ def leaves_of(raised: BaseException) -> list[BaseException]:
 
 def describe(error: BaseException) -> str:
     """For example `RuntimeError: upload failed; caused by OSError: disk full`. Never raises."""
-    return _describe(error, [])
+    return with_caught_note(_describe(error, []), error)
+
+
+def note_caught(error: BaseException, catcher: str) -> None:
+    """Adds a note to the error of a step. `add_note` would fail for a frozen dataclass."""
+    note = f"{_CAUGHT}{catcher} and tried to continue. To recover, give that step attempts and catch Reject."
+    vars(error)["__notes__"] = [*(each for each in _notes(error) if not _is_caught_note(each)), note]
+
+
+def with_caught_note(text: str, error: BaseException) -> str:
+    """Shortens the text, because a node would otherwise cut the note off."""
+    notes = (note for each in with_causes(error) for note in _notes(each))
+    if (note := next(filter(_is_caught_note, notes), None)) is None:
+        return text
+    start = without_credentials(text).encode(errors="replace")[:_BEFORE_NOTE_BYTES_MAX]
+    return f"{start.decode(errors='ignore')}\n{note}".lstrip()
+
+
+def _notes(error: BaseException) -> list[object]:
+    return notes if isinstance(notes := vars(error).get("__notes__"), list) else []
+
+
+def _is_caught_note(line: object) -> bool:
+    return isinstance(line, str) and line.startswith(_CAUGHT)
 
 
 def _describe(error: BaseException, seen: list[BaseException]) -> str:
@@ -85,7 +111,7 @@ def _describe(error: BaseException, seen: list[BaseException]) -> str:
 
 def _own_text(error: BaseException) -> str:
     try:
-        return "".join(traceback.format_exception_only(error)).strip()
+        return "".join(filterfalse(_is_caught_note, traceback.format_exception_only(error))).strip()
     except BaseException:
         return f"{type(error).__name__}: {safe_str(error)}"
 

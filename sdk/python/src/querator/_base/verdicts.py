@@ -5,7 +5,7 @@ from dataclasses import dataclass, field, replace
 from typing import TYPE_CHECKING, Literal
 
 from .durations import Duration, seconds
-from .error_text import describe, leaves_of, safe_str, stack_trace, without_credentials
+from .error_text import describe, leaves_of, safe_str, stack_trace, with_caught_note, without_credentials
 from .outputs import Done, Split
 from .step_failure import StepFailure
 
@@ -144,7 +144,8 @@ def _requested(raised: BaseException) -> Verdict:
     leaves = leaves_of(raised)
     delay = max(_delay(each) for each in leaves)
     if all(isinstance(each, RetryLater) for each in leaves):
-        return Verdict("retry", delay, _joined(getattr(each, "reason", "") for each in leaves))
+        reasons = _joined(getattr(each, "reason", "") for each in leaves)
+        return Verdict("retry", delay, with_caught_note(reasons, raised))
     if all(isinstance(each, GiveBack) for each in leaves):
         reason = raised.reason if isinstance(raised, Unreadable) else ""
         holds = any(getattr(each, "_hold", False) for each in leaves)

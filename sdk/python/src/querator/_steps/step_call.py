@@ -13,7 +13,7 @@ from typing import TYPE_CHECKING, Any, NoReturn
 
 from .._base import Json
 from .._base.current_job import running_item
-from .._base.error_text import leaves_of
+from .._base.error_text import leaves_of, note_caught
 from .._base.errors import QueratorError, exceeds_limit
 from .._base.log import warn_of
 from .._base.parts import read_value
@@ -86,6 +86,7 @@ class RunningStep:
             inner_error = self.inner_error()
             self.has_returned = inner_error is None
         if inner_error is not None:
+            note_caught(inner_error, f"the step {self.name!r} caught or ignored that of an inner step")
             raise inner_error
         return value
 

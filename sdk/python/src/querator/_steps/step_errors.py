@@ -8,7 +8,7 @@ from collections.abc import Callable
 from typing import TYPE_CHECKING, NamedTuple, NoReturn
 
 from .._base import Json
-from .._base.error_text import describe, leaves_of, safe_str, storable_text, without_credentials
+from .._base.error_text import describe, leaves_of, note_caught, safe_str, storable_text, without_credentials
 from .._base.log import warn_of
 from .._base.step_failure import StepFailure, failure_of, write_failure
 from .._base.verdicts import GiveBack, Reject, RetryLater, Verdict, verdict_of
@@ -43,6 +43,7 @@ class StepErrors:
 
     def __init__(self) -> None:
         self._failed: list[_FailedStep] = []
+        self._interruption: Exception | None = None
         self.failed_records = FailedRecords()
 
     async def execute(
@@ -85,6 +86,7 @@ class StepErrors:
                 f"the step {name!r} was interrupted by {type(cause).__name__}; put a timeout or a race "
                 "inside the step's function, and let concurrent steps finish, as asyncio.gather does"
             )
+            self._interruption = self._interruption or error
             self._fail(call, name, error, failure_of(error, with_body=False))
 
     def _fail(self, call: StepCall, name: str, error: Exception, failure: StepFailure) -> None:
@@ -112,6 +114,8 @@ class StepErrors:
         own = _without_unwinding(raised)
         continued = raised is None or (own is None and attempt.has_refused_call)
         if continued:
+            if first.error is not self._interruption:  # `attempts` would not help, and it has its own advice.
+                note_caught(first.error, f"the handler caught or ignored that of {first.name!r}")
             warn_of(
                 call.item,
                 "the handler tried to continue after a step failed, but a step's error ends the attempt; "
