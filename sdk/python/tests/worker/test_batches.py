@@ -259,9 +259,9 @@ def test_items_that_the_handler_cannot_take_end_alone():
     worker = Worker("q", {"": store}, batch_size=10)
     items = [{"user": 1}, {"user": "x"}, {"user": 2, "new": 1}, NewItem({}, kind="other"), {"user": 3}]
     verdicts = run_batch(worker, items)
-    assert actions(verdicts) == "complete reject release retry complete"
+    assert actions(verdicts) == "complete reject release release complete"
     assert (calls, decoded, verdicts[2].delay) == ([[1, 3], [1], [3]], [1, 3, 1, 3], 30)
-    assert "no handler for the kind 'other'" in verdicts[3].error
+    assert (verdicts[3].error, verdicts[3].delay) == ("no handler for this kind", 10)
 
 
 def test_an_unknown_kind_can_be_given_back():

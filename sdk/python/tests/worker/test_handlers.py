@@ -87,7 +87,7 @@ def test_a_payload_arrives_as_its_type(wanted, payload):
     [
         (
             Order,
-            {"number": 1, "unknown": 1, "parts": [{"number": True}]},
+            {"number": 1, "parts": [{"number": True}]},
             "payload.parts[0].number must be int",
         ),
         (Order, {}, "number"),
@@ -122,8 +122,9 @@ def test_refuses_handlers_that_could_never_succeed():
             run_item(handler, 1)
 
 
-def test_an_unknown_kind_is_retried():
-    assert [run_item({"a": repr}, NewItem(1, kind=kind)).action for kind in "ab"] == ["complete", "retry"]
+def test_an_unknown_kind_is_given_back(caplog):
+    assert [run_item({"a": repr}, NewItem(1, kind=kind)).action for kind in "ab"] == ["complete", "release"]
+    assert "handled=['a'] delay=10" in caplog.text
 
 
 def test_middleware_runs_outermost_first_and_can_change_the_verdict():

@@ -31,12 +31,11 @@ class BatchHandlers(Handlers):
         self,
         queues: Sequence[Telemetry],
         middleware: Sequence[Middleware] = (),
-        unknown_kind_delay: float | None = None,
         policy: Policy | None = None,
     ) -> None:
         if middleware:
             raise ValueError("middleware takes one item; wrap the batch handler instead")
-        super().__init__(queues, (), unknown_kind_delay, policy)
+        super().__init__(queues, (), policy)
 
     def _new_route(self, handler: AnyHandler, policy: Policy) -> _Route:
         """The kinds that have the same handler share a route, and therefore their batches."""
@@ -70,7 +69,8 @@ class BatchHandlers(Handlers):
     def _call_handler(self, call: BatchCall, first: BatchItem, stack: ExitStack, result: Result) -> object:
         route = self.route(first.queue, first.kind)
         if route is None:
-            call.refuse({at: _failure(self._unknown_kind(item)) for at, item in call.items.items()})
+            unknown = Unreadable(self.policy.unknown_delay, "no handler for this kind", None)
+            call.refuse({at: _failure(unknown) for at in call.items})
             return None
         _decode(call, route)
         if not (items := list(call.items.values())):
@@ -81,11 +81,6 @@ class BatchHandlers(Handlers):
         if not first._in_test:  # A test manages the connections of its own thread.
             enter_frameworks(stack)
         return route.handler(items)
-
-    def _unknown_kind(self, item: BatchItem) -> Exception:
-        if self._unknown_kind_delay is None:
-            return self._no_handler(item)
-        return Unreadable(self._unknown_kind_delay, "no handler for this kind", None)
 
 
 def _decode(call: BatchCall, route: _Route) -> None:

@@ -184,7 +184,6 @@ class Handlers:
         self,
         queues: Sequence[Telemetry],
         middleware: Sequence[Middleware],
-        unknown_kind_delay: float | None = None,
         policy: Policy | None = None,
     ) -> None:
         self.policy = policy or Policy()
@@ -195,7 +194,6 @@ class Handlers:
         self._telemetry = {each.queue: each for each in queues}
         self._routes: dict[tuple[str | None, str], _Route] = {}
         self._middleware = tuple(middleware)
-        self._unknown_kind_delay = unknown_kind_delay
         keep_jobs_out_of_new_threads()
 
     def add(
@@ -226,7 +224,7 @@ class Handlers:
             self.add(each, kind)
 
     def require_complete(self) -> None:
-        """A queue without any handler would only use up the attempts of its items."""
+        """A queue without any handler would only give all of its items back."""
         served = {queue for queue, _ in self._routes}
         if None not in served and (missing := [queue for queue in self.queues if queue not in served]):
             raise ValueError(f"the worker has no handler for {missing}; add one with @worker.handler")
@@ -290,20 +288,16 @@ class Handlers:
         find = self._routes.get
         return find((queue, kind)) or find((None, kind)) or find((queue, "*")) or find((None, "*"))
 
-    def _no_handler(self, item: Item[Any]) -> LookupError:
-        kinds = [kind for queue, kind in self._routes if queue in (None, item.queue)]
-        return LookupError(f"no handler for the kind {item.kind!r}; this worker has {kinds}")
-
     def _call(self, item: Item[Any], stack: ExitStack, result: Result) -> object:
         item.raise_if_cancelled()
         if (operation := self._telemetry[item.queue].process(item)) is not OFF:
             result.trace = stack.enter_context(operation)
         route = self.route(item.queue, item.kind)
         if route is None:
-            if (delay := self._unknown_kind_delay) is not None:
-                warn_of(item, "no handler for this kind; the item is given back", kind=item.kind, delay=delay)
-                raise GiveBack(delay)
-            raise self._no_handler(item)
+            kinds = [kind for queue, kind in self._routes if queue in (None, item.queue)]
+            delay = self.policy.unknown_delay
+            warn_of(item, "no handler for this kind; the item is given back", handled=kinds, delay=delay)
+            raise GiveBack(delay)
         item._attempt.policy = route.policy
         item.__class__ = WatchedItem
         try:

@@ -61,7 +61,7 @@ class Worker:
         middleware: Sequence[Middleware] = (),
         trace: TraceMode = "parent",
         stack_traces: bool = True,
-        unknown_kind_delay: Duration | None = None,
+        unknown_kind_delay: Duration = 10,
         prefetch: int = 0,
         cancel_grace: Duration = 5,
         health: int | str | None = None,
@@ -77,8 +77,8 @@ class Worker:
         - `queue`: a name, or a list of up to 100. The queues share `concurrency`: busy queues take turns, and
           any one can use all slots while the others are empty.
         - `handler`: a function that takes an `Item`, or one for each kind, with `"*"` for all others. You can
-          also add handlers with the decorator `Worker.handler`. An item without a handler is retried, since a
-          newer worker may know its kind.
+          also add handlers with the decorator `Worker.handler`. An item without a handler is given back,
+          since a newer worker may know its kind.
         - `client`: supplies the URL, key and TLS settings. The worker opens its own connections.
         - `concurrency`: how many handlers run at a time, 1 to 1,000.
         - `grace`: how long handlers may go on after a stop.
@@ -87,9 +87,9 @@ class Worker:
           the outermost first.
         - `trace`: `parent` continues the producer's trace; `link` starts a new one that links to it.
         - `stack_traces`: false leaves the traceback out of the `error` of a failed item.
-        - `unknown_kind_delay`: an item without a handler is given back with this delay instead of being
-          retried. It uses no attempt, so it survives a rolling deploy. An item whose values do not fit the
-          code waits for 30 seconds, or for this delay if it differs from the 10 seconds of `Tasks.worker`.
+        - `unknown_kind_delay`: how long an item without a handler waits. It uses no attempt, so it survives a
+          rolling deploy. An item whose values do not fit the code waits for 30 seconds, or for this delay if
+          you have changed it.
         - `prefetch`: how many items a busy worker may lease in advance, up to 1,000. In a crash, each loses
           an attempt. Leave it at 0 for a queue with a rate or concurrency limit.
         - `cancel_grace`: how long a cancelled handler has to end. After that, it is logged as stuck, or its
@@ -127,16 +127,14 @@ class Worker:
             batch_wait=_checked_batch_wait(batch_wait, batch_size),
         )
         require_batch_options(self._plan)
-        if unknown_kind_delay is not None:
-            unknown_kind_delay = positive_seconds("unknown_kind_delay", unknown_kind_delay)
-        delay = unknown_kind_delay or Policy.unknown_delay
+        delay = positive_seconds("unknown_kind_delay", unknown_kind_delay)
         policy = Policy(in_transaction, failure_body, named_zones, retired, unknown_delay=delay)
         handlers_class = Handlers
         if batch_size:
             from .batch_handlers import BatchHandlers  # Other programs need not load the code for batches.
 
             handlers_class = BatchHandlers
-        self._handlers = handlers_class(queues, middleware, unknown_kind_delay, policy)
+        self._handlers = handlers_class(queues, middleware, policy)
         self._tasks: list[Tasks] = []
         if handler is not None:
             self._handlers.add_all(handler)
