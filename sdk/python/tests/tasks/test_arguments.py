@@ -16,9 +16,9 @@ from pydantic import BaseModel, ConfigDict, TypeAdapter
 from support import typed
 from typing_extensions import TypedDict
 
-from querator import NewItem, QueratorError, RetryLater, Tasks, Worker, current_item
+from querator import Item, NewItem, QueratorError, RetryLater, Tasks, Worker, current_item
 from querator._values.stored_values import argument_type, read_typed, return_type
-from querator.testing import Simulation, run_item
+from querator.testing import Simulation, run_batch, run_item
 
 UserId = NewType("UserId", int)
 type Pair = tuple[int, Path]
@@ -58,13 +58,13 @@ class Tolerant(BaseModel):
     model_config = ConfigDict(extra="ignore")
 
 
-def echo_task(wanted):
+def echo_task(wanted, **options):
     def echo(value: wanted) -> wanted:
         seen.append(value)
         return value
 
     seen, tasks = [], Tasks("q", keep=60)
-    return tasks, tasks.task(echo), seen
+    return tasks, tasks.task(**options)(echo), seen
 
 
 @pytest.mark.parametrize(
@@ -191,6 +191,41 @@ def test_an_unknown_argument_is_given_back(wanted, payload, unknown, caplog):
 
 def test_a_renamed_argument_is_given_back_instead_of_being_rejected_as_missing():
     assert run_item(echo_task(int)[0], NewItem({"renamed": 1}, kind="echo")).action == "release"
+
+
+@pytest.mark.parametrize(
+    ("wanted", "sent", "arrived"),
+    [
+        (Scan, {"file": "a", "new": 1}, Scan(Path("a"))),
+        (Scan, {"file": "a", "pages": [{"image": "", "new": 1}]}, Scan(Path("a"), ({"image": b""},))),
+        (Page, {"image": "", "new": 1}, {"image": b""}),
+        (Filter, {"new": 1}, Filter()),
+        (list[Scan | None], [{"file": "a", "new": 1}], [Scan(Path("a"))]),
+    ],
+)
+@pytest.mark.parametrize(
+    ("options", "action"), [({}, "release"), ({"ignore_unknown_fields": True}, "complete")]
+)
+def test_unknown_fields_are_dropped_only_on_request(wanted, sent, arrived, options, action):
+    def store(items: list[Item[wanted]]):
+        seen.append(items[0].payload)
+
+    tasks, _, seen = echo_task(wanted, **options)
+
+    verdicts = [
+        run_item(tasks, NewItem({"value": sent, "new": 1}, kind="echo")),
+        run_item(Worker("q", typed(wanted, seen), **options), sent),
+        *run_batch(Worker("q", store, batch_size=2, **options), [sent]),
+    ]
+
+    assert [each.action for each in verdicts] == [action] * 3
+    assert seen == ([arrived] * 3 if options else [])
+    assert all("set ignore_unknown_fields=True" in each.error for each in verdicts if not options)
+
+
+def test_a_task_that_ignores_unknown_fields_can_be_given_them():
+    _, echo, _ = echo_task(Scan, ignore_unknown_fields=True)
+    assert echo.item({"file": "a", "new": 1}).payload == {"value": {"file": "a", "new": 1}}
 
 
 def test_a_model_can_choose_to_ignore_unknown_fields():

@@ -15,6 +15,7 @@ class Policy:
     named_zones: bool = False
     retired: Sequence[str] = ()
     """The fields of the payload that are ignored."""
+    ignore_unknown_fields: bool = False
     retries: Retries | None = None
     unknown_delay: float = 10
     """The delay of a job that is left to a worker with other code."""
@@ -26,7 +27,7 @@ class Policy:
         check = self.in_transaction
         if check is not None and (not callable(check) or inspect.iscoroutinefunction(check)):
             raise TypeError(f"in_transaction must be a plain function without parameters, not {check!r}")
-        for name in ("failure_body", "named_zones"):
+        for name in ("failure_body", "named_zones", "ignore_unknown_fields"):
             if not isinstance(value := getattr(self, name), bool):
                 raise TypeError(f"{name} must be True or False, not {value!r}")
 

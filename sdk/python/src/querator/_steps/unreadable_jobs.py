@@ -11,7 +11,7 @@ from .._base.durations import parse, parse_time
 from .._base.log import warn_of
 from .._base.step_failure import cut_text
 from .._base.verdicts import Reject, Unreadable
-from .._values.type_errors import misfit_of, unknown_problem
+from .._values.type_errors import misfit_of, unknown_payload_problem
 from .checkpoints import ATTEMPTS_PREFIX, DJANGO_HISTORY, LOOP_PREFIX, UNREADABLE
 from .step_call import StepCall
 
@@ -34,7 +34,7 @@ def leave(call: StepCall, subject: str, problem: str, if_fresh: Reject | None = 
 
 
 def leave_unknown_arguments(item: Item[Any], unknown: Sequence[str]) -> NoReturn:
-    leave(StepCall(item, blocking=True), "the payload", unknown_problem(unknown))
+    leave(StepCall(item, blocking=True), "the payload", unknown_payload_problem(unknown))
 
 
 def read_payload[T](item: Item[Any], read: Callable[..., T], *arguments: object) -> T:

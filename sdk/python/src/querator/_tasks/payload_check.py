@@ -22,8 +22,8 @@ from .._values.unknown_fields import drop_retired, unknown_fields
 class TaskTypes:
     """The parameters and the result type of a function. Thread-safe."""
 
-    def __init__(self, name: str, function: Callable[..., object], retired: Sequence[str] = ()) -> None:
-        self._retired = retired
+    def __init__(self, name: str, function: Callable[..., object], policy: Policy) -> None:
+        self._policy = policy
         self._name = name
         self._function = function
         self._signature = signature_of(function)
@@ -36,7 +36,7 @@ class TaskTypes:
                 )
         parameters = self._signature.parameters.values()
         self._names = {each.name for each in parameters}
-        if used := sorted(self._names.intersection(retired)):
+        if used := sorted(self._names.intersection(policy.retired)):
             raise ValueError(f"the task {name!r} still has the retired parameter {used[0]!r}; remove it")
         self._positional = [each.name for each in parameters if each.kind == each.POSITIONAL_OR_KEYWORD]
         self._required = {each.name for each in parameters if each.default is each.empty}
@@ -53,8 +53,9 @@ class TaskTypes:
     def result(self) -> Any:
         return self._hints.get("return", Any)
 
-    def write(self, args: Sequence[object], kwargs: Mapping[str, object], policy: Policy) -> Json:
+    def write(self, args: Sequence[object], kwargs: Mapping[str, object]) -> Json:
         """Returns the payload. It raises `TypeError` for arguments that a worker would reject."""
+        policy = self._policy
         try:
             arguments = self._bind(args, kwargs)
             if self._is_plain(arguments):
@@ -62,7 +63,9 @@ class TaskTypes:
             payload: Json = writable(arguments, self._payload)
             text = (to_json_with_zones if policy.named_zones else to_json)(payload)
             received = self.read(self.parse(text.encode()))
-            if loss := find_loss(arguments, text, received, self._payload, "", self._retired):
+            if loss := find_loss(
+                arguments, text, received, self._payload, "", policy.retired, policy.ignore_unknown_fields
+            ):
                 raise TypeError(str(loss))
         except (TypeError, ValueError, ArithmeticError) as error:
             raise TypeError(f"wrong arguments for the task {self._name!r}: {error}") from None
@@ -70,11 +73,13 @@ class TaskTypes:
 
     def parse(self, data: bytes) -> object:
         """Returns the input of `unknown` and `read`."""
-        return drop_retired(parse_for(data or b"{}", self._payload), self._payload, self._retired)
+        return drop_retired(parse_for(data or b"{}", self._payload), self._payload, self._policy.retired)
 
     def unknown(self, parsed: object) -> list[str]:
-        """The arguments, and the fields inside arguments, that `read` would drop."""
-        if isinstance(parsed, dict) and parsed.keys() <= self._without_fields:
+        """The arguments, and the fields inside arguments, that `read` would drop without permission."""
+        if self._policy.ignore_unknown_fields or (
+            isinstance(parsed, dict) and parsed.keys() <= self._without_fields
+        ):
             return []
         return sorted(set(unknown_fields(parsed, (self._payload,))))
 

@@ -59,7 +59,7 @@ class Task(Generic[P, R_co]):
         self._tasks = tasks
         self._function = function
         self._policy = replace(tasks._policy, retries=retries, **options)
-        self._types = TaskTypes(name, function, self._policy.retired)
+        self._types = TaskTypes(name, function, self._policy)
         self._options: Json = {}
 
     def __call__(self, /, *args: P.args, **kwargs: P.kwargs) -> R_co:
@@ -217,7 +217,7 @@ class Task(Generic[P, R_co]):
             options["unique_key"] = self.name
         else:
             del options["protect_started"]
-        payload = self._types.write(args, kwargs, self._policy)
+        payload = self._types.write(args, kwargs)
         return TaskItem(
             payload, kind=self.name, queue=self._tasks.queue, _returns=self._types.result, **options
         )

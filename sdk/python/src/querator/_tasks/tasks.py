@@ -125,6 +125,7 @@ class Tasks:
         jitter: Duration | None = None,
         arguments: Mapping[str, object] | None = None,
         retired: Sequence[str] = (),
+        ignore_unknown_fields: bool = False,
         failure_body: bool = False,
         named_zones: bool = False,
     ) -> Callable[[Callable[P, R]], Task[P, R]]: ...
@@ -146,6 +147,7 @@ class Tasks:
         jitter: Duration | None = None,
         arguments: Mapping[str, object] | None = None,
         retired: Sequence[str] = (),
+        ignore_unknown_fields: bool = False,
         failure_body: bool = False,
         named_zones: bool = False,
     ) -> object:
@@ -163,6 +165,8 @@ class Tasks:
         - `overlap`, `catch_up`, `jitter`: as in `Schedule`. If you omit one, the schedule keeps its value.
         - `retired`: arguments that old jobs may still have, and that are ignored. `"lines.tax"` names a field
           inside an argument.
+        - `ignore_unknown_fields`: drops the arguments, and the fields inside arguments, that the function's
+          types do not have, as in another team's events. By default, such a job is given back.
         - `failure_body`: `Reject.failure` also has the body of a response, which is stored with the job.
         - `named_zones`: a `datetime` keeps its `ZoneInfo`, as in `2027-01-01T00:30:00+01:00[Europe/Berlin]`.
           Only the Python and Java SDKs can read that.
@@ -183,7 +187,12 @@ class Tasks:
         if not isinstance(arguments, Mapping | None):
             raise TypeError("arguments must be given by name, as in arguments={'days': 30}")
 
-        options = {"retired": retired, "failure_body": failure_body, "named_zones": named_zones}
+        options = {
+            "retired": retired,
+            "ignore_unknown_fields": ignore_unknown_fields,
+            "failure_body": failure_body,
+            "named_zones": named_zones,
+        }
 
         def register[**P, R](function: Callable[P, R]) -> Task[P, R]:
             task = Task(self, self._free_name(name, function), function, retries, **options)

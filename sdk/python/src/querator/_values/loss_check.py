@@ -85,7 +85,13 @@ def loss_in(sent: object, text: str, wanted: Any, root: str) -> Loss | None:
 
 
 def find_loss(
-    sent: object, text: str, received: object, wanted: Any, root: str, retired: Sequence[str] = ()
+    sent: object,
+    text: str,
+    received: object,
+    wanted: Any,
+    root: str,
+    retired: Sequence[str] = (),
+    ignore_unknown_fields: bool = False,
 ) -> Loss | None:
     """`text` is the JSON of `sent`, and `received` is that text decoded as `wanted`."""
     comparison = _Comparison(wanted, root)
@@ -93,7 +99,7 @@ def find_loss(
         loss = comparison.compare(sent, received, ())
     except Exception as error:  # It runs the `__eq__` and the properties of the user's classes.
         return Loss(root, f"comparing it has raised {type(error).__name__}", "convert it to simpler data")
-    if not loss and comparison.may_drop_fields and has_fields(wanted):
+    if not loss and comparison.may_drop_fields and not ignore_unknown_fields and has_fields(wanted):
         parsed = drop_retired(read_value(text), wanted, retired)
         for path in unknown_fields(parsed, options_of(wanted), root):
             return Loss(path, "its type has no such field", "add the field to the type, or leave it out")

@@ -179,7 +179,7 @@ def _distance(value: Any, converted: Any) -> int:
 
 
 def convert_record(value: dict[str, Any], wanted: Any, path: str) -> Any:
-    """Ignores unknown fields, so that producers can be newer than workers."""
+    """Drops unknown fields. A caller that must not lose them asks `unknown_fields` first."""
     types, required, later = layout(wanted)
     if required and (missing := sorted(required - value.keys())):
         raise ValueError(f"{path} lacks {', '.join(missing)}")

@@ -30,3 +30,7 @@ def misfit_of(error: BaseException, root: str) -> str:
 
 def unknown_problem(fields: Iterable[str]) -> str:
     return f"the code does not know {', '.join(sorted(set(fields))[:_NAMED_MAX])}"
+
+
+def unknown_payload_problem(fields: Iterable[str]) -> str:
+    return f"{unknown_problem(fields)} (if extra fields are welcome, set ignore_unknown_fields=True)"

@@ -15,7 +15,7 @@ from .._base.verdicts import Reject, Unreadable
 from .._steps.attempt_state import Suspended
 from .._steps.item import Item
 from .._steps.policy import Policy
-from .._values.type_errors import unknown_problem
+from .._values.type_errors import unknown_payload_problem
 from .batch_calls import BatchCall
 from .batch_item import BatchItem, read_batch_item
 from .frameworks import enter_frameworks
@@ -97,7 +97,7 @@ def _decode(call: BatchCall, route: _Route) -> None:
 
 
 def _leave_to_newer_worker(item: Item[Any], unknown_fields: list[str]) -> None:
-    reason = f"the payload does not fit this worker's code: {unknown_problem(unknown_fields)}"
+    reason = f"the payload does not fit this worker's code: {unknown_payload_problem(unknown_fields)}"
     raise Unreadable(item._attempt.policy.unreadable_delay, cut_text(reason, _REASON_BYTES_MAX), None)
 
 

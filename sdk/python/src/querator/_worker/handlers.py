@@ -328,7 +328,7 @@ def payload_of(
             return read_payload(item, convert_record, parsed, wanted, "payload")
     if has_fields(wanted) and item.data.lstrip()[:1] in (b"{", b"["):
         parsed = drop_retired(decoded(parse_for, item.data, wanted), wanted, policy.retired)
-        if unknown := sorted(set(unknown_fields(parsed, options_of(wanted)))):
+        if not policy.ignore_unknown_fields and (unknown := list(unknown_fields(parsed, options_of(wanted)))):
             on_unknown_fields(item, unknown)
         if policy.retired:
             return read_payload(item, convert, parsed, wanted)

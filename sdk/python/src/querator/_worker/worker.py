@@ -69,6 +69,7 @@ class Worker:
         failure_body: bool = False,
         named_zones: bool = False,
         retired: Sequence[str] = (),
+        ignore_unknown_fields: bool = False,
         batch_size: int | None = None,
         batch_wait: Duration = 0,
     ) -> None:
@@ -96,7 +97,8 @@ class Worker:
           process is killed if you run the worker with `python -m querator module:worker --processes 4`.
         - `health`: a port or `"host:port"` on which to serve `/health/live` and `/health/ready`.
         - `in_transaction`: as for `Tasks`.
-        - `failure_body`, `named_zones`, `retired`: as for `Tasks.task`, for all handlers.
+        - `failure_body`, `named_zones`, `retired`, `ignore_unknown_fields`: as for `Tasks.task`, for all
+          handlers.
         - `batch_size`: the most items in a batch, 1 to 1,000. A batch is also full at 16 MiB of payloads. It
           takes one slot of `concurrency`, and `max_runtime` applies to each call of its handler. A batch
           worker cannot have `middleware`, `prefetch` or child processes, and each call starts a new trace.
@@ -128,7 +130,9 @@ class Worker:
         )
         require_batch_options(self._plan)
         delay = positive_seconds("unknown_kind_delay", unknown_kind_delay)
-        policy = Policy(in_transaction, failure_body, named_zones, retired, unknown_delay=delay)
+        policy = Policy(
+            in_transaction, failure_body, named_zones, retired, ignore_unknown_fields, unknown_delay=delay
+        )
         handlers_class = Handlers
         if batch_size:
             from .batch_handlers import BatchHandlers  # Other programs need not load the code for batches.

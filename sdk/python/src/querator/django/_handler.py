@@ -21,10 +21,11 @@ from .._base.verdicts import GiveBack, Reject, error_text, stored_rejection, ver
 from .._steps.attempt_end import conclude
 from .._steps.attempt_state import Suspended
 from .._steps.item import Item
-from .._steps.unreadable_jobs import decoded, leave_unknown_arguments, read_payload
+from .._steps.unreadable_jobs import decoded, leave, read_payload
 from .._transport.blocking_connection import finish
 from .._values.loss_check import loss_in
 from .._values.stored_values import write_value
+from .._values.type_errors import unknown_problem
 from . import _registry
 from ._arguments import drop_retired, require_arguments, unknown_arguments
 from ._ids import id_of
@@ -52,7 +53,7 @@ class TaskHandler:
         call = decoded(read_call, item.data)
         drop_retired(task, call, self._retired.get(item.kind, ()))
         if unknown := unknown_arguments(task, call):
-            leave_unknown_arguments(item, unknown)
+            leave(item._call(blocking=True), "the payload", unknown_problem(unknown))
         if item._attempt.had_checkpoints:  # Django reports the TypeError of a new job.
             read_payload(item, require_arguments, task, call)
         task = as_enqueued(task, self._alias, item.queue, call)
