@@ -60,7 +60,7 @@ async def wrong(item: Item[int]) -> None:
     invoice.using(dealy=60)  # type: ignore
     invoice.using(delay=60).enqueue("17")  # type: ignore
     invoice.item("17")  # type: ignore
-    invoice.on_failure(wrong)  # type: ignore
+    invoice.on_failure(final=False)(wrong)  # type: ignore
     invoice.outbox_row("17")  # type: ignore
     invoice("17")  # type: ignore
     print(invoice.enqueue(17).result().totl)  # type: ignore

@@ -88,7 +88,7 @@ def test_a_late_handler_does_not_cancel_the_redriven_job():
     def trip() -> None:
         current_item().gather("bookings", [NewItem(1, delay=3600)], timeout=5)
 
-    @trip.on_failure
+    @trip.on_failure(final=False)
     def alert(failed):
         failed.cancel_parts()
         if broken:

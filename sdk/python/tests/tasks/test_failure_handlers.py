@@ -82,7 +82,7 @@ def test_the_handler_gets_the_failure_the_arguments_and_the_steps(shop, reason):
     def decline(kind):
         raise kind("no money")
 
-    @order.on_failure
+    @order.on_failure(final=False)
     def undo(failed):
         item = current_item()
         seen.append((failed.id, failed.reason, "no money" in failed.error, failed.arguments))
@@ -175,7 +175,7 @@ def test_the_key_of_a_step_in_a_loop_needs_the_name_of_that_loop(shop):
 
         current_item().loop("seats", book, 0)
 
-    @order.on_failure
+    @order.on_failure(final=False)
     def undo(failed):
         keys.append(failed.step_key("seat", loop="seats"))
         failed.step_key("seat")
@@ -197,7 +197,7 @@ def test_a_handler_whose_failed_job_was_restarted_does_not_get_defaults(shop):
             current_item().once("reserve", lambda: 1)
             raise Reject(bugs[0])
 
-    @order.on_failure
+    @order.on_failure(final=False)
     def undo(failed):
         if bugs:
             raise Reject(bugs[0])
@@ -236,7 +236,7 @@ def test_the_handler_runs_for_arguments_that_do_not_fit(shop, payload):
     @shop.tasks.task
     def order(number: int) -> None: ...
 
-    @order.on_failure
+    @order.on_failure(final=False)
     def undo(failed):
         seen.append((failed.reason, failed.finished("reserve"), current_item().data.decode()))
         print(failed.arguments)
@@ -262,7 +262,9 @@ def test_the_handler_finds_the_state_of_a_loop_and_the_steps_of_its_last_round(s
 
         current_item().loop("seats", book, 0)
 
-    order.on_failure(lambda it: seen.append((it.saved("seats"), it.finished("seats"), it.saved("seat"))))
+    order.on_failure(final=False)(
+        lambda it: seen.append((it.saved("seats"), it.finished("seats"), it.saved("seat")))
+    )
     shop.serve()
     shop.handler_of(order.enqueue())
 
@@ -281,7 +283,7 @@ def test_a_simulation_runs_the_handlers_of_expired_jobs_and_cancelled_parts_thro
     def order() -> None:
         current_item().gather("parts", [part.using(group="g").item("first")])
 
-    @part.on_failure
+    @part.on_failure(final=False)
     def undo(failed):
         current_item().once(f"undo-{failed.saved('reserve')}", lambda: seen.append(failed.reason))
 
@@ -310,18 +312,18 @@ def test_mistakes_in_a_definition_are_refused():
     other = tasks.task(name="other")(lambda: None)
 
     with pytest.raises(ValueError, match="already has a failure handler"):
-        order.using(priority=1).on_failure(lambda _: None)
+        order.using(priority=1).on_failure(final=False)(lambda _: None)
     with pytest.raises(ValueError, match="a failure handler already has the name"):
         tasks.task(name="order.on_failure")(lambda: None)
     with pytest.raises(TypeError, match="takes one Failed"):
-        other.on_failure(lambda: None)
+        other.on_failure(final=False)(lambda: None)
     with pytest.raises(TypeError, match="takes one Failed"):
-        other.on_failure(True)
+        other.on_failure(final=False)(True)
     with pytest.raises(TypeError, match=r"remove its @tasks\.task"):
-        other.on_failure(order)
+        other.on_failure(final=False)(order)
     tasks.worker()
     with pytest.raises(RuntimeError, match="before you create the task's worker"):
-        other.on_failure(lambda _: None)
+        other.on_failure(final=False)(lambda _: None)
     assert "names no failed job" in run_item(tasks, NewItem({}, kind="order.on_failure")).error
 
 
@@ -331,7 +333,7 @@ def test_a_worker_does_not_start_in_a_queue_without_keep(request, on_node):
         tasks = Tasks(request.getfixturevalue("queue"), client=request.getfixturevalue("client"))
     else:
         tasks = Tasks("shop", client=Client(transport=FakeQueue()))
-    tasks.task(name="order")(lambda: None).on_failure(lambda _: None)
+    tasks.task(name="order")(lambda: None).on_failure(final=False)(lambda _: None)
 
     with pytest.raises(QueratorError, match=r"cannot register the failure handlers .*keep"):
         tasks.worker().run(exclusive_signals=True)
@@ -355,7 +357,7 @@ def test_a_with_block_does_not_begin_without_the_handlers():
 @pytest.mark.long
 def test_a_worker_registers_again_when_its_queue_is_back(make_tasks, client, caplog):
     tasks = make_tasks(keep=60)
-    tasks.task(name="order")(lambda: None).on_failure(lambda _: None)
+    tasks.task(name="order")(lambda: None).on_failure(final=False)(lambda _: None)
 
     with tasks.worker(grace=0):
         client.delete_queue(tasks.queue, force=True)
@@ -437,3 +439,19 @@ def test_a_producer_registers_nothing_and_an_older_worker_removes_nothing(caplog
 
     assert len(tasks.client.call("queues.info", {"queue_name": "shop"})["failure_handlers"]) == 1
     assert "lacks failure handlers" in caplog.text
+
+
+@pytest.mark.parametrize(
+    "register",
+    [
+        lambda task: task.on_failure(print),
+        lambda task: task.on_failure(),
+        lambda task: task.on_failure(final="no"),
+        lambda task: task.on_failure(print, final=True),
+    ],
+)
+def test_a_handler_must_say_whether_it_is_final(register):
+    with pytest.raises(
+        TypeError, match=r"final=True\) if it undoes steps.*final=False\) if it undoes nothing"
+    ):
+        register(Tasks("shop", keep=60).task(name="order")(lambda: None))

@@ -43,7 +43,7 @@ def test_a_failure_handler_reads_signals_apart_from_steps(make_tasks, caplog):
         current_item().wait_for("late", 0, None)
         raise Reject("no stock")
 
-    @order.on_failure
+    @order.on_failure(final=False)
     def undo(failed):
         signals = [failed.signal(name, 0, returns=int) for name in ("paid", "late", "reserve")]
         seen.extend([*signals, failed.saved("paid")])

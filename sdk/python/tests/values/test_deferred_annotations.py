@@ -148,7 +148,7 @@ def test_a_failure_handler_needs_no_known_types():
     def bill():
         raise OSError
 
-    @bill.on_failure
+    @bill.on_failure(final=False)
     def undo(failed: Failed, session: Session | None = None):
         seen.append("undone")
 

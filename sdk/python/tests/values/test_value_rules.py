@@ -294,7 +294,7 @@ def test_a_failure_handler_waits_for_code_that_can_read_the_failed_job():
             current_item().once("charge", lambda: {"price": 5})
             raise Reject("no stock")
 
-        order.on_failure(lambda failed: refunds.append(failed.saved("charge", returns=wanted)))
+        order.on_failure(final=False)(lambda failed: refunds.append(failed.saved("charge", returns=wanted)))
         return tasks
 
     refunds, simulation = [], Simulation(version(Row))

@@ -146,7 +146,7 @@ def test_a_simulation_leaves_a_blocked_group_for_a_fix(error):
                 raise error
             applied.append(name)
 
-        apply.on_failure(lambda failed: applied.append("failure handler"))
+        apply.on_failure(final=False)(lambda failed: applied.append("failure handler"))
         return tasks
 
     applied, failures = [], []

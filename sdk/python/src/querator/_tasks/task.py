@@ -7,7 +7,7 @@ import inspect
 from collections.abc import Awaitable, Callable, Coroutine, Mapping, Sequence
 from dataclasses import dataclass, field, replace
 from datetime import datetime
-from typing import TYPE_CHECKING, Any, Generic, Literal, ParamSpec, TypeVar, overload
+from typing import TYPE_CHECKING, Any, Generic, Literal, ParamSpec, TypeVar, cast, overload
 
 from .._base import Json
 from .._base.durations import Duration
@@ -28,6 +28,11 @@ lazy from .tasks import Tasks
 P = ParamSpec("P")
 R_co = TypeVar("R_co", covariant=True)
 _Output = Done | Split | Coroutine[Any, Any, Done | Split]
+_CHOOSE_FINAL = (
+    "a failure handler needs final: write @task.on_failure(final=True) if it undoes steps, such as a refund, "
+    "so that a redrive can only restart the job; write @task.on_failure(final=False) if it undoes nothing, "
+    "such as an alert, so that a redrive resumes the job after its stored steps"
+)
 _FROM_CELERY = {
     "delay": "enqueue(...)",
     "apply_async": "using(delay=...).enqueue(...)",
@@ -36,6 +41,18 @@ _FROM_CELERY = {
     "request": "current_item()",
     "retry": "raise RetryLater(seconds)",
 }
+
+
+def _requires_final[M: Callable[..., object]](on_failure: M) -> M:
+    """Python's own error for a missing argument would not explain the choice."""
+
+    @functools.wraps(on_failure)
+    def checked(task: object, *function: object, final: object = None) -> object:
+        if function or not isinstance(final, bool):
+            raise TypeError(_CHOOSE_FINAL)
+        return on_failure(task, final=final)
+
+    return cast(M, checked)
 
 
 @dataclass(frozen=True)
@@ -176,23 +193,17 @@ class Task(Generic[P, R_co]):
         task._options = self._options | given
         return task
 
-    @overload
-    def on_failure[F: Callable[[Failed], object]](self, function: F, /) -> F: ...
-    @overload
-    def on_failure[F: Callable[[Failed], object]](self, *, final: bool = False) -> Callable[[F], F]: ...
-    def on_failure[F: Callable[[Failed], object]](
-        self, function: F | None = None, *, final: bool = False
-    ) -> object:
+    @_requires_final
+    def on_failure[F: Callable[[Failed], object]](self, *, final: bool) -> Callable[[F], F]:
         """A decorator for a plain or async function that gets a `Failed` when a job dies or is cancelled.
 
         The queue needs `keep`. It adds one job of the kind `NAME.on_failure` for each failure, with the
         queue's retries and with steps of its own. A worker registers the handler when it starts, and stops
         with a `QueratorError` if it cannot.
 
-        Set `final` if the handler undoes steps. A failed job can then be restarted, but not resumed.
+        With `final=True`, the handler undoes the job's steps, so a redrive can only restart the job. With
+        `final=False`, the handler undoes nothing, and a redrive resumes the job after its stored steps.
         """
-        if not isinstance(final, bool):
-            raise TypeError(f"final must be True or False, not {final!r}")
 
         def register(function: F) -> F:
             if isinstance(function, Task):
@@ -201,7 +212,7 @@ class Task(Generic[P, R_co]):
             self._tasks._add_failure_handler(self.name, handler, final)
             return function
 
-        return register if function is None else register(function)
+        return register
 
     def _shared_item(self, args: Sequence[object], kwargs: Json) -> TaskItem[Any]:
         if "idempotency_key" in self._options:
