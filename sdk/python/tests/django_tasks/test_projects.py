@@ -16,7 +16,6 @@ from webshop import elsewhere, tasks
 from webshop.models import Order
 
 from querator import NewItem, Tasks
-from querator._base.log import warn_once
 from querator.django.models import Outbox
 from querator.testing import Simulation, run_item
 
@@ -25,11 +24,6 @@ if TYPE_CHECKING:
 
 urlpatterns = [path("orders/", print, name="orders")]
 defined_in_another_module = task(transaction.atomic(elsewhere.double))
-
-
-@pytest.fixture(autouse=True)
-def forget_warnings():
-    warn_once.cache_clear()
 
 
 @task
@@ -89,9 +83,9 @@ def test_any_worker_replaces_a_connection_that_the_database_has_closed(client, q
         assert job.result() == mine
 
 
-def test_on_commit_enqueues_only_after_all_transactions_have_committed(client, queue):
+def test_a_task_is_enqueued_only_after_all_transactions_have_committed(client, queue):
     client.put_queue(queue, keep=600)
-    product_of = tasks.product_of.using(backend="on_commit", queue_name=queue)
+    product_of = tasks.product_of.using(queue_name=queue)
     with transaction.atomic():
         for database in ("default", "sqlite"):
             with transaction.atomic(database):
@@ -103,16 +97,14 @@ def test_on_commit_enqueues_only_after_all_transactions_have_committed(client, q
             product_of.enqueue("x" * 6_000_000)
         assert stored(client, queue) == []
     assert len(stored(client, queue)) == 1
-    with task_backends["on_commit"].worker(queue):
+    with task_backends["default"].worker(queue):
         assert finished(book).return_value == finished(product_of.enqueue(*book.args)).return_value == "book"
 
 
-def test_an_immediate_enqueue_inside_a_transaction_is_logged_once(client, queue, caplog):
+def test_a_backend_can_enqueue_before_the_commit(client, queue):
     with transaction.atomic():
-        for _ in range(2):
-            tasks.echo.using(queue_name=queue).enqueue()
-        assert len(stored(client, queue)) == 2
-    assert caplog.text.count("set the option ON_COMMIT or OUTBOX") == 1
+        tasks.echo.using(backend="at_once", queue_name=queue).enqueue()
+        assert len(stored(client, queue)) == 1
 
 
 def test_a_dump_with_outbox_rows_loads_and_its_tasks_run_in_order(queue, tmp_path):

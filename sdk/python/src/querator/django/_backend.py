@@ -17,7 +17,6 @@ from django.tasks.signals import task_enqueued
 from .._base import Json
 from .._base.durations import Duration
 from .._base.errors import QueratorError
-from .._base.log import warn_once
 from .._client.client import Client
 from .._client.items import NewItem
 from .._client.outbox import write_row
@@ -88,7 +87,7 @@ class QueratorBackend(BaseTaskBackend):
             self._store(task.queue_name, item)
             task_enqueued.send(type(self), task_result=result)
 
-        if databases := self._transactions_to_await():
+        if self._options.on_commit and not self._options.outbox and (databases := open_transactions()):
             write_row(task.queue_name, item)  # An invalid item must raise before the commit.
             after_commits(databases, store)
         else:
@@ -153,16 +152,6 @@ class QueratorBackend(BaseTaskBackend):
         worker._handlers.add(TaskHandler(self, options).handle, "*", policy=policy)
         worker._plan.declarations.extend(map(self._options.declaration, names))
         return worker
-
-    def _transactions_to_await(self) -> list[str]:
-        if self._options.outbox or self._options.on_commit is False:
-            return []
-        databases = open_transactions()
-        if databases and not self._options.on_commit:
-            message = "a task was enqueued inside a transaction, and may run before the commit"
-            warn_once(f"{message}; set the option ON_COMMIT or OUTBOX", backend=self.alias)
-            return []
-        return databases
 
     def _store(self, queue: str, item: NewItem) -> None:
         if database := self._options.outbox:

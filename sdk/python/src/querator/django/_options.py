@@ -47,8 +47,8 @@ class Options:
             client = Client(**{name.lower(): given[name] for name in _CLIENT_OPTIONS if name in given})
             self.client = _clients.setdefault(client._settings, client)
             self.outbox = _database(given.get("OUTBOX"))
-            self.on_commit = _switch(given, "ON_COMMIT") if "ON_COMMIT" in given else None
-            self.failure_body = _switch(given, "FAILURE_BODY")
+            self.on_commit = _switch(given, "ON_COMMIT", default=True)
+            self.failure_body = _switch(given, "FAILURE_BODY", default=False)
             self.retired = _retired(given.get("RETIRED", {}))
             self.imports = _modules(given.get("IMPORTS", ()))
             self.max_attempts = _attempts(given.get("MAX_ATTEMPTS", 1))
@@ -99,8 +99,8 @@ class _QueueDeclaration(Declaration):
         return Declaration(self.queue, needed | self.settings)
 
 
-def _switch(given: Mapping[str, object], name: str) -> bool:
-    if not isinstance(value := given.get(name, False), bool):
+def _switch(given: Mapping[str, object], name: str, default: bool) -> bool:
+    if not isinstance(value := given.get(name, default), bool):
         raise ValueError(f"{name} must be True or False, not {value!r}")
     return value
 

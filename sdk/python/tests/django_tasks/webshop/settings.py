@@ -12,7 +12,7 @@ DATABASES = {
 TASKS: dict[str, Any] = {
     "default": {"BACKEND": BACKEND, "QUEUES": [], "OPTIONS": {"IMPORTS": ["webshop.elsewhere"]}},
     "outbox": {"BACKEND": BACKEND, "QUEUES": [], "OPTIONS": {"OUTBOX": True}},
-    "on_commit": {"BACKEND": BACKEND, "QUEUES": [], "OPTIONS": {"ON_COMMIT": True}},
+    "at_once": {"BACKEND": BACKEND, "QUEUES": [], "OPTIONS": {"ON_COMMIT": False}},
     "retrying": {
         "BACKEND": BACKEND,
         "QUEUES": [],
