@@ -53,7 +53,7 @@ def test_a_check_reports_invalid_options(options, text):
         (True, ["querator.django"], []),
         (True, [], ["querator.E002"]),
         (False, [], ["querator.W001"]),
-        ("sqlite", ["querator.django"], ["querator.W002"]),
+        ("sqlite", ["querator.django"], ["querator.E003"]),
     ],
 )
 def test_checks_report_a_missing_app_and_an_unsuitable_database(outbox, apps, expected):

@@ -131,7 +131,7 @@ def test_tasks_that_share_a_function_name_each_run_their_own_function(queue):
         task(transaction.atomic(elsewhere.is_in_transaction), queue_name=queue).enqueue()
 
 
-@pytest.mark.parametrize("call", [{"kwargs": {"dry_run": True}}, {"args": [True]}])
+@pytest.mark.parametrize("call", [{"kwargs": {"dry_run": True}}, {"args": [True]}, {"dry_run": True}])
 def test_a_worker_gives_back_a_job_with_an_unknown_argument(call):
     item = NewItem(call, kind="webshop.elsewhere.atomic")
     assert run_item(task_backends["default"].worker(), item).action == "release"

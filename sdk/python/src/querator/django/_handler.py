@@ -30,7 +30,7 @@ from . import _registry
 from ._arguments import drop_retired, require_arguments, unknown_arguments
 from ._ids import id_of
 from ._options import Options
-from ._records import HISTORY_NAME, History, as_enqueued, now, read_call, task_result
+from ._records import HISTORY_NAME, History, as_enqueued, now, read_call, task_result, unknown_keys
 
 _CANCEL_POLL_SECONDS = 0.1
 
@@ -52,7 +52,7 @@ class TaskHandler:
             raise GiveBack(item._attempt.policy.unknown_delay)
         call = decoded(read_call, item.data)
         drop_retired(task, call, self._retired.get(item.kind, ()))
-        if unknown := unknown_arguments(task, call):
+        if unknown := unknown_keys(item.data) + unknown_arguments(task, call):
             leave(item._call(blocking=True), "the payload", unknown_problem(unknown))
         if item._attempt.had_checkpoints:  # Django reports the TypeError of a new job.
             read_payload(item, require_arguments, task, call)

@@ -67,10 +67,10 @@ class Options:
             else:
                 yield checks.Warning("The command querator_worker is missing.", hint=hint, id="querator.W001")
         if self.outbox and connections[self.outbox].vendor not in ("postgresql", "mysql"):
-            yield checks.Warning(
-                f"No node can read an outbox in the database {self.outbox!r}, so its tasks will not run.",
+            yield checks.Error(
+                f"No node can read an outbox in the database {self.outbox!r}, so its tasks would never run.",
                 hint="Use PostgreSQL, MySQL or MariaDB, or remove the option OUTBOX.",
-                id="querator.W002",
+                id="querator.E003",
             )
 
 

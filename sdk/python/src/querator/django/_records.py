@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import json
 from dataclasses import dataclass, field
 from datetime import datetime
 from traceback import format_exception
@@ -17,6 +18,7 @@ from .._base.error_text import without_credentials
 from .._steps.checkpoints import DJANGO_HISTORY
 from .._values.job_handles import HANDLE_KINDS, HandleKind
 from .._values.payloads import decode, to_json
+from .._values.unknown_fields import unknown_fields
 from . import _registry
 
 HISTORY_NAME = DJANGO_HISTORY
@@ -45,6 +47,11 @@ def read_call(payload: bytes) -> Call:
     if abs(call.priority or 0) > 100:
         raise ValueError(f"priority must be from -100 to 100, not {call.priority}")
     return call
+
+
+def unknown_keys(payload: bytes) -> list[str]:
+    """What `read_call` drops, as when a schedule has its arguments outside `kwargs`."""
+    return list(unknown_fields(json.loads(payload or b"{}"), (Call,)))
 
 
 @dataclass
