@@ -147,6 +147,12 @@ def test_a_failure_reads_no_stream(bank):
     assert failure_of(lambda: with_requests(bank, stream=True), failure_body=True).body is None
 
 
+def test_the_parameters_of_a_statement_are_neither_stored_nor_logged(caplog):
+    _, stored = run(lambda item: with_sqlalchemy(None, hide_parameters=False))
+    assert "[parameters: ***]" in stored
+    assert TOKEN not in stored + caplog.text
+
+
 def test_a_failure_has_no_parameters_of_a_statement():
     message = failure_of(lambda: with_sqlalchemy(None, hide_parameters=False)).message
     assert ("UNIQUE constraint failed" in message, TOKEN in message) == (True, False)

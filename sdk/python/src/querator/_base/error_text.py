@@ -20,6 +20,7 @@ _CREDENTIALS = [
         r"""(authorization["']?[:=] ?["'\[]?(?:basic|bearer|token) )[\w.~+/=-]+""",
         r"(\bbearer )(?![a-z]{1,15}\.?(?:[\s,:;=]|$))[\w.~+/=-]+",  # An ordinary word is no token.
         r"""((?:password|passwd|secret|token|api[_-]?key|signature|[?&]key|[?&]sig)=["']?)[^\s&;,"')]+""",
+        r"(\n\[parameters: ).+(?=\])",  # SQLAlchemy prints the values of a failed statement on one line.
     )
 ]
 SDK_FOLDER = os.path.dirname(os.path.dirname(__file__)) + os.sep
@@ -33,7 +34,7 @@ def safe_str(value: object) -> str:
 
 
 def without_credentials(text: str) -> str:
-    """Masks the user info of URLs, bearer tokens, and parameters such as `password=`."""
+    """Masks the user info of URLs, bearer tokens, parameters such as `password=`, and those of SQL."""
     for pattern in _CREDENTIALS:
         text = pattern.sub(r"\1***", text)
     return text
