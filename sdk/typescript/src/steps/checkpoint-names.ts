@@ -33,6 +33,13 @@ export function prefixed(prefix: string, name: string): string {
   return prefix + createHash("sha256").update(whole).digest("hex");
 }
 
+/** One call of a step. `number` counts the calls of that name in an attempt, from 1. */
+export interface StepCall {
+  scope: Scope;
+  name: string;
+  number: number;
+}
+
 /** Where the names of steps are unique: one round of a loop, or the handler outside its loops. */
 export class Scope {
   readonly used = new Set<string>();

@@ -1,13 +1,8 @@
 // What the steps need to know about errors. `StepErrors` has the rules of 0.6, and the folder `earlier-modes` has the others.
 import type { StepFailure } from "../base/verdicts.js";
-import { PREFIX, prefixed, type Scope } from "./checkpoint-names.js";
+import { PREFIX, prefixed, type Scope, type StepCall } from "./checkpoint-names.js";
 
-/** One call of a step. `number` counts the calls of that name in an attempt, from 1. */
-export interface StepCall {
-  scope: Scope;
-  name: string;
-  number: number;
-}
+export type { StepCall };
 
 /** What a handler or its middleware has thrown. */
 export interface Thrown {

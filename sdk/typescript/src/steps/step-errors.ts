@@ -12,11 +12,11 @@ import {
   type StepRejection,
 } from "../base/verdicts.js";
 import type { StepContext } from "./attempt-state.js";
-import { StoredCopies } from "./earlier-modes/inherited-errors.js";
 import { overridesHandler, StepRetry } from "./endings.js";
 import { attemptsAddress, exhaustedText } from "./error-rules.js";
 import type { AttemptsRecord, ErrorRules, StepCall, Thrown } from "./error-rules.js";
 import { backOffMs } from "./retries.js";
+import { StoredErrors } from "./stored-errors/stored-errors.js";
 
 /**
  * The rule of 0.6: a step's error ends the attempt, whatever the handler catches. The handler can recover only from a stored
@@ -28,10 +28,10 @@ export class StepErrors implements ErrorRules {
   /** The one that ends the attempt, with the `Error` that stands for it in `Branches`. */
   #ending?: Thrown & { halt: Error };
   #hasWarnedOfContinuing = false;
-  readonly guard: StoredCopies;
+  readonly guard: StoredErrors;
 
   constructor(private readonly context: StepContext) {
-    this.guard = new StoredCopies(context.records, context.branches);
+    this.guard = new StoredErrors(context.records, context.branches);
   }
 
   replay(call: StepCall): void {

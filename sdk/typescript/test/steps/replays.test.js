@@ -7,7 +7,8 @@ import { promisify } from "node:util";
 import { Again, Done, Reject, RetryLater, Tasks, Worker } from "querator";
 import { FakeQueue, runItem } from "querator/testing";
 import { z } from "zod";
-import { copyError, isCompleteCopy, storeError } from "../../dist/steps/earlier-modes/error-copies.js";
+import { isCompleteCopy, storeError } from "../../dist/steps/earlier-modes/error-copies.js";
+import { copyError } from "../../dist/steps/stored-errors/error-records.js";
 import { nodeTest, processWarnings, root, until } from "../support.js";
 import { bothTest, simulate } from "../worlds.js";
 

@@ -3,7 +3,8 @@ import { describe, Reject, withCauses } from "../../base/verdicts.js";
 import { PREFIX, prefixed, type Scope } from "../checkpoint-names.js";
 import type { Records } from "../checkpoints.js";
 import type { StepCall } from "../error-rules.js";
-import { copyError, isCompleteCopy, storeError, type StoredError } from "./error-copies.js";
+import { copyError } from "../stored-errors/error-records.js";
+import { isCompleteCopy, storeError, type StoredError } from "./error-copies.js";
 
 /** `final` means that the job has waited since. `next` is the name of the call that came after the error. */
 export type FailureRecord = StoredError & { final?: boolean; next?: string };
@@ -182,7 +183,7 @@ export class CaughtErrors {
   }
 }
 
-export function addressOf({ scope, name, number }: StepCall) {
+function addressOf({ scope, name, number }: StepCall) {
   return scope.address(prefixed(`${PREFIX.failed}${number}:`, name));
 }
 

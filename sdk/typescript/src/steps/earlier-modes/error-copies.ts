@@ -3,7 +3,7 @@ import { Buffer } from "node:buffer";
 import { chainOf, valueAt } from "../../base/objects.js";
 import { CODE_PATHS, codeOf, STATUS_PATHS } from "../../base/step-failure.js";
 import { attempt, describe, isError } from "../../base/verdicts.js";
-import { hasOriginalClass, noteClass, restoreClass } from "./error-classes.js";
+import { hasOriginalClass, noteClass } from "../stored-errors/error-classes.js";
 
 const MESSAGE_CHARACTERS_MAX = 2000;
 const RECORD_BYTES_MAX = 32_000;
@@ -90,19 +90,6 @@ function jsonCopy(read: () => unknown): { value: unknown } | undefined {
 function isJsonKind(value: unknown): boolean {
   if (typeof value === "object") return Array.isArray(value) || chainOf(value).length <= 1;
   return ["string", "boolean", "undefined"].includes(typeof value) || Number.isFinite(value);
-}
-
-export function copyError(stored: StoredError): unknown {
-  if ("thrown" in stored) return stored.thrown;
-  const copy = new Error(stored.message, stored.cause && { cause: copyError(stored.cause) });
-  // Version 0.5.0 has stored the status of an Axios error, but not that of its response.
-  const { isAxiosError, status } = stored.attributes;
-  const attributes = isAxiosError && status ? { response: { status }, ...stored.attributes } : stored.attributes;
-  for (const [name, value] of Object.entries(attributes)) {
-    Object.defineProperty(copy, name, { value, enumerable: name !== "name", writable: true, configurable: true });
-  }
-  if (stored.lineage) restoreClass(copy, stored.lineage);
-  return copy;
 }
 
 /** Ask after the handler has seen the copy, because `instanceof` may have supplied its class. */

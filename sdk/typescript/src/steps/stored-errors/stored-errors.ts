@@ -2,19 +2,17 @@ import { setImmediate as nextTurn } from "node:timers/promises";
 import { mayStayUnhandled } from "../../base/unhandled-rejections.js";
 import { describe, Reject, withCauses } from "../../base/verdicts.js";
 import type { Branches } from "../branches.js";
-import { PREFIX } from "../checkpoint-names.js";
+import { PREFIX, type StepCall } from "../checkpoint-names.js";
 import type { Records } from "../checkpoints.js";
-import type { PathGuard, StepCall } from "../error-rules.js";
-import { addressOf, type FailureRecord } from "./caught-errors.js";
 import { hasOriginalClass } from "./error-classes.js";
-import { copyError } from "./error-copies.js";
+import { copyError, recordName, type ErrorRecord } from "./error-records.js";
 
-/** How 0.6 reads an error that an earlier mode has stored. Its step never runs again, because its fallback may have run. */
-export class StoredCopies implements PathGuard {
+/** Keeps a job on the path that it took after a stored error. That step never runs again, because its fallback may have run. */
+export class StoredErrors {
   /** The name of each copy's step. */
   readonly #steps = new Map<unknown, string>();
   /** The copies after which the handler's path has not been checked. */
-  readonly #unchecked = new Map<unknown, FailureRecord>();
+  readonly #unchecked = new Map<unknown, ErrorRecord>();
   readonly #called = new Set<string>();
   #hasCopies?: boolean;
 
@@ -23,8 +21,9 @@ export class StoredCopies implements PathGuard {
     private readonly branches: Branches,
   ) {}
 
+  /** Throws a copy of the error that is stored for this call, if there is one. */
   replay(call: StepCall): void {
-    const record = this.records.value<FailureRecord | null>(addressOf(call).name);
+    const record = this.records.value<ErrorRecord | null>(recordName(call));
     if (!record) return;
     const copy = copyError(record);
     this.#steps.set(copy, call.name);
@@ -37,7 +36,10 @@ export class StoredCopies implements PathGuard {
     if (this.#hasCopies) this.#called.add(name);
   }
 
-  /** What a copy lacks may have led the handler to another branch, which shows in the call that follows. */
+  /**
+   * Call it before the job advances. What a copy lacks may have led the handler to another branch, which shows in the call
+   * that follows, and rejects the job.
+   */
   async check(): Promise<void> {
     if (this.#unchecked.size === 0) return;
     // A concurrent branch may still be replaying its way to that call.
