@@ -4,5 +4,5 @@ import { runItem } from "querator/testing";
 import { welcome } from "./handlers";
 
 test("a bad address is rejected", async () => {
-  equal((await runItem(welcome, { to: "nobody" }, { strict: "0.6" })).action, "reject");
+  equal((await runItem(welcome, { to: "nobody" })).action, "reject");
 });

@@ -10,7 +10,7 @@ async function main(): Promise<void> {
   await client.produce<Welcome>("shop-mail", { to: "ada@example.com" }, { kind: "welcome" });
   await client.produce<Report>("shop-reports", { month: "2030-01" }, { kind: "report" });
 
-  const worker = new Worker(["shop-mail", "shop-reports"], { client, concurrency: 5, strict: "0.6" });
+  const worker = new Worker(["shop-mail", "shop-reports"], { client, concurrency: 5 });
   await worker.handle("welcome", welcome).handle("report", report).run();
   console.log(`completed ${worker.counts.completed}, rejected ${worker.counts.rejected}`);
 }

@@ -23,5 +23,5 @@ server.listen(Number(process.env.PORT ?? 3000), "127.0.0.1", () => {
 });
 
 const report = (item) => console.log(`making the report for ${item.payload.month}`);
-await new Worker("reports", report, { strict: "0.6" }).run();
+await new Worker("reports", report).run();
 server.close();

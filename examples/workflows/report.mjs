@@ -10,7 +10,7 @@ const worker = new Worker("js-reports", async (item) => {
     await sleep(1000);
   }
   return new Done({ url: `/reports/${item.payload}.pdf` });
-}, { strict: "0.6" });
+});
 const running = worker.run();
 
 const job = await client.produce("js-reports", 2026);

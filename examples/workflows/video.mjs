@@ -12,7 +12,7 @@ async function video(item) {
 const client = new Client();
 await client.putQueue("js-videos", { keepMs: 3_600_000 });
 await client.putQueue("js-segments");
-const worker = new Worker(["js-videos", "js-segments"], { concurrency: 50, strict: "0.6" })
+const worker = new Worker(["js-videos", "js-segments"], { concurrency: 50 })
   .handle("*", video, { queue: "js-videos" })
   .handle("*", (item) => new Done(`${item.payload}.ts`), { queue: "js-segments" });
 const running = worker.run();

@@ -13,7 +13,7 @@ export type { WorkerOptions } from "./worker/options.js";
 export { BatchWorker } from "./worker/batches/batch-worker.js";
 export type { BatchWorkerOptions } from "./worker/batches/batch-options.js";
 export type { BatchHandler, BatchItem } from "./worker/batches/batch-handlers.js";
-export type { Strictness, StepRules } from "./base/strictness.js";
+export type { StepRules } from "./base/step-rules.js";
 export type { Logger } from "./base/log.js";
 export type { HandlerModule } from "./worker/processes/handler-module.js";
 export { inChildProcess } from "./worker/processes/tree.js";

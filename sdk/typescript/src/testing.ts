@@ -3,10 +3,11 @@ import { writeJson } from "./base/json.js";
 import type { QueuePart, QueueProduceItem } from "./base/messages.js";
 import { checkOptions, type OptionNames } from "./base/option-checks.js";
 import type { Part } from "./base/parts.js";
-import { STEP_RULES, type StepRules, type Strictness } from "./base/strictness.js";
+import { STEP_RULES, type StepRules } from "./base/step-rules.js";
 import type { Verdict } from "./base/verdicts.js";
 import { checkItem, ITEM_OPTIONS, writeItem, writeNewItem, type ItemOptions, type NewItem } from "./client/items.js";
 import { readOutboxRow, type OutboxRow } from "./client/outbox.js";
+import { UNKNOWN_KIND_DELAY_MS } from "./steps/endings.js";
 import { FakeBatch } from "./testing/fake-batches.js";
 import { FakeJob } from "./testing/fake-jobs.js";
 import { judge, leased } from "./testing/simulation.js";
@@ -71,14 +72,15 @@ export async function runOutboxRow<T>(
 export async function runBatch<T>(
   handler: BatchHandler<T>,
   items: readonly NewItem[],
-  options: { schema?: Schema<T>; attempts?: number; strict?: Strictness } = {},
+  options: { schema?: Schema<T>; attempts?: number } = {},
 ): Promise<Verdict[]> {
-  checkOptions("the options of runBatch", options, { schema: true, attempts: true, strict: true });
-  const { schema, attempts = 1, strict } = options;
-  const router = new Router(batchRoute(handler, schema), [], { strict });
+  checkOptions("the options of runBatch", options, { schema: true, attempts: true });
+  const { schema, attempts = 1 } = options;
+  const router = new Router(batchRoute(handler, schema));
   const jobs = items.map((item) => Object.assign(new FakeJob("test", writeNewItem(item), 0, 0), { attempts }));
   const members = jobs.map((job) => ({ job, item: leased(job) }));
-  return new FakeBatch(router, { url: "http://localhost", stackTraces: false }, members).run();
+  const settings = { url: "http://localhost", unknownKindDelayMs: UNKNOWN_KIND_DELAY_MS, stackTraces: false };
+  return new FakeBatch(router, settings, members).run();
 }
 
 async function run<T>(handler: JobHandlers<T>, queue: string, item: QueueProduceItem, options: RunOptions) {

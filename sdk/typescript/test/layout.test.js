@@ -42,7 +42,7 @@ test("the linter refuses an import from a higher folder, unless it is a listed t
     ["steps/waits.ts", 'import { Tasks } from "../index.js";', true],
     ["steps/waits.ts", 'await import("../tasks/tasks.js");', true],
     ["steps/waits.ts", 'type T = import("../tasks/tasks.js").Tasks;', true],
-    ["steps/earlier-modes/rules.ts", 'import { Worker } from "../../worker/worker.js";', true],
+    ["steps/stored-errors/stored-errors.ts", 'import { Worker } from "../../worker/worker.js";', true],
     ["steps/attempt-state.ts", 'import type { Route } from "../worker/handlers.js";', false],
     ["steps/attempt-state.ts", 'import { Route } from "../worker/handlers.js";', true],
     ["steps/attempt-state.ts", 'import type { Router } from "../worker/handlers.js";', true],

@@ -1,9 +1,26 @@
-// Generates small workflows, and compares their effects with and without replays. It can test any version of the SDK.
+// Generates small workflows, and compares their effects with and without replays.
 import { setImmediate as nextTurn } from "node:timers/promises";
+import { Again, Done, Reject, Worker } from "querator";
+import { FakeQueue } from "querator/testing";
 
-/** The constructs that version 0.4.0 has too. */
-export const BASIC = ["step", "reject", "fallback", "flaky", "nested", "pause", "signal", "timeout", "gather", "for"];
-export const ALL = [...BASIC, "all", "cursor", "again", "attempts", "nap", "loop"];
+export const ALL = [
+  "step",
+  "reject",
+  "fallback",
+  "flaky",
+  "nested",
+  "pause",
+  "signal",
+  "timeout",
+  "gather",
+  "for",
+  "all",
+  "cursor",
+  "again",
+  "attempts",
+  "nap",
+  "loop",
+];
 
 class Declined extends Error {
   code = 402;
@@ -24,10 +41,10 @@ export function generate(seed, kinds) {
 }
 
 /** Returns a handler that runs the program. `effects` gets each run of a step, and what the handler had seen before it. */
-function handlerOf(program, { Reject, Again }, effects, { retries, strict }) {
+function handlerOf(program, effects, { retries }) {
   const runs = new Map();
   return async (item) => {
-    const keyOf = (name) => item.stepKey?.(name).slice(item.origin.length) ?? `/${name}`;
+    const keyOf = (name) => item.stepKey(name).slice(item.origin.length);
     const step = (name, seen, work = () => name) =>
       item.once(name, () => {
         const key = keyOf(name);
@@ -45,7 +62,7 @@ function handlerOf(program, { Reject, Again }, effects, { retries, strict }) {
           if (!runs.has(keyOf(fallback))) throw new Declined("declined");
           effects.push(`${keyOf(name)} paid again`);
         },
-        ...(strict ? [{ attempts: 1 }] : []),
+        { attempts: 1 },
       );
     const catching = (type, handle) => (error) => (error instanceof type ? handle(error) : Promise.reject(error));
     const block = async (statements, place, seen) => {
@@ -62,17 +79,12 @@ function handlerOf(program, { Reject, Again }, effects, { retries, strict }) {
         case "reject":
           return step(name, seen, () => Promise.reject(new Reject("no"))).catch(catching(Reject, recover));
         case "fallback": {
-          if (strict) {
-            const pay = ({ failure }) => step(`${name}-bank`, failure.code).then(() => recover(failure));
-            return decline(name, `${name}-bank`).catch(catching(Reject, pay));
-          }
-          const fallBack = (error) => step(`${name}-bank`, error.code).then(() => recover(error));
-          return decline(name, `${name}-bank`).catch(catching(Declined, fallBack));
+          const pay = ({ failure }) => step(`${name}-bank`, failure.code).then(() => recover(failure));
+          return decline(name, `${name}-bank`).catch(catching(Reject, pay));
         }
         case "again":
-          // With 0.6, a step's error ends the attempt, so the second step must never run.
-          if (strict) return step(`flaky-${name}`, seen).catch(() => step(name, seen));
-          return decline(name, name).catch(catching(Declined, () => step(name, seen)));
+          // A step's error ends the attempt, so the second step must never run.
+          return step(`flaky-${name}`, seen).catch(() => step(name, seen));
         case "attempts": {
           const failing = item.once(name, () => Promise.reject(new Declined("declined")), { attempts: 2 });
           return failing.catch(catching(Reject, () => block(first, place, "gave up")));
@@ -114,10 +126,10 @@ function handlerOf(program, { Reject, Again }, effects, { retries, strict }) {
 }
 
 /** Runs a program as a plain function, without the SDK's steps. */
-async function runStraight(program, sdk, strict) {
+async function runStraight(program) {
   const effects = [];
   let prefix = "";
-  const reject = ({ message, code }) => Promise.reject(Object.assign(new sdk.Reject(), { failure: { message, code } }));
+  const reject = ({ message, code }) => Promise.reject(Object.assign(new Reject(), { failure: { message, code } }));
   const item = {
     origin: "",
     stepKey: (name) => `${prefix}/${name}`,
@@ -130,25 +142,21 @@ async function runStraight(program, sdk, strict) {
     async loop(name, round, state, number = 1) {
       prefix = `/${name}/${number}`;
       const returned = await round(state).finally(() => (prefix = ""));
-      return returned instanceof sdk.Again ? this.loop(name, round, returned.state, number + 1) : returned;
+      return returned instanceof Again ? this.loop(name, round, returned.state, number + 1) : returned;
     },
   };
-  await handlerOf(program, sdk, effects, { retries: false, strict })(item);
+  await handlerOf(program, effects, { retries: false })(item);
   return effects;
 }
 
-async function runInFake(program, sdk, options, strict) {
-  const [fake, effects, awaited] = [new sdk.FakeQueue(), [], new Set()];
-  const handler = handlerOf(program, sdk, effects, { retries: true, strict });
-  const worker = new sdk.Worker(
-    "q",
-    {
-      "*": (item) =>
-        handler({ ...item, waitFor: (name, limit) => (limit ?? awaited.add(name)) && item.waitFor(name, limit) }),
-      part: ({ payload }) => effects.push(payload) && new sdk.Done(payload),
-    },
-    { strict },
-  );
+async function runInFake(program, options) {
+  const [fake, effects, awaited] = [new FakeQueue(), [], new Set()];
+  const handler = handlerOf(program, effects, { retries: true });
+  const worker = new Worker("q", {
+    "*": (item) =>
+      handler({ ...item, waitFor: (name, limit) => (limit ?? awaited.add(name)) && item.waitFor(name, limit) }),
+    part: ({ payload }) => effects.push(payload) && new Done(payload),
+  });
   await fake.client.putQueue("q", { keepMs: 1000, maxAttempts: 100 });
   const { id } = await fake.client.produce("q", null);
   await fake.run(worker, options);
@@ -161,14 +169,10 @@ async function runInFake(program, sdk, options, strict) {
 }
 
 /** Resolves to nothing if the job has the same effects as the plain function, or if it is refused for its cursor. */
-export async function violation(program, sdk, options, strict) {
-  const expected = await runStraight(program, sdk, strict);
+export async function violation(program, options) {
+  const expected = await runStraight(program);
   const hasCursor = program.some(({ kind }) => kind === "cursor");
-  const {
-    state,
-    error,
-    effects = [],
-  } = await runInFake(program, sdk, options, strict).catch((thrown) => ({ error: thrown.stack }));
+  const { state, error, effects = [] } = await runInFake(program, options).catch((thrown) => ({ error: thrown.stack }));
   const [missing, extra] = [without(expected, effects), without(effects, expected)];
   const isRefused = hasCursor && /'cursor\d+-charge' is used twice|a replay differs.*cursor\d+-charge/.test(error);
   const isRight = extra.length === 0 && (state === "completed" ? missing.length === 0 : isRefused);

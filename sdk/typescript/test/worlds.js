@@ -8,9 +8,9 @@ import { nodeTest, until } from "./support.js";
 const SETTINGS = { keepMs: 600_000, retryDelayMs: 1, maxAttempts: 3 };
 
 /** `serve` starts a worker, `reaches` waits for a state of a job, and `result` waits for its result. */
-export function taskTest(name, body, strict) {
+export function taskTest(name, body) {
   nodeTest(name, async ({ client, queue: deadQueue, newQueue }) => {
-    const tasks = new Tasks(await newQueue({ ...SETTINGS, deadQueue }), { client, strict });
+    const tasks = new Tasks(await newQueue({ ...SETTINGS, deadQueue }), { client });
     const [workers, warnings] = [[], []];
     const logger = { warn: (message) => warnings.push(message) };
     const serve = (...handlers) => {
@@ -27,8 +27,8 @@ export function taskTest(name, body, strict) {
   });
 }
 
-export function bothTest(name, body, strict) {
-  taskTest(`${name} (node)`, body, strict);
+export function bothTest(name, body) {
+  taskTest(`${name} (node)`, body);
   test(`${name} (fake)`, () => {
     const fake = new FakeQueue({ strict: true });
     const { client } = fake;
@@ -41,7 +41,7 @@ export function bothTest(name, body, strict) {
     const result = (job) => fake.run(worker).then(() => job.result());
     return body({
       client,
-      tasks: new Tasks("shop", { ...SETTINGS, client, strict }),
+      tasks: new Tasks("shop", { ...SETTINGS, client }),
       deadQueue: "shop-dead",
       serve,
       reaches,
@@ -62,15 +62,10 @@ export async function simulate(handler, options, fake = new FakeQueue()) {
   return fake.client.status("q", id);
 }
 
-/** A `bothTest` whose tasks have the strictness of 0.6. */
-export function strictTest(name, body) {
-  bothTest(name, body, "0.6");
-}
-
 /** One job of a task in a fake. Each call of `deploy` runs it with other code, and resolves to its status and records. */
-export async function deployable(payload = {}, strict = "0.6") {
+export async function deployable(payload = {}) {
   const fake = new FakeQueue();
-  const define = (options) => new Tasks("q", { ...SETTINGS, client: fake.client, strict }).task("job", options);
+  const define = (options) => new Tasks("q", { ...SETTINGS, client: fake.client }).task("job", options);
   const job = await define().enqueue(payload);
   const deploy = async (work, options, workerOptions, runOptions = { compareReplays: true }) => {
     const handler = define(options).handler((_, item) => work(item));
@@ -80,5 +75,5 @@ export async function deployable(payload = {}, strict = "0.6") {
     );
     return { ...(await job.status()), records, unreadable: records["querator:unreadable"]?.reason };
   };
-  return { job, deploy };
+  return { client: fake.client, job, deploy };
 }

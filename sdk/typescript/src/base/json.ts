@@ -1,20 +1,16 @@
 // JSON that does not change values silently.
 import { types } from "node:util";
-import { warnOnce } from "./warnings.js";
 
 /**
- * Like `JSON.stringify`, but throws a `TypeError` for data that it would turn into `null` or `{}`. A nested function or
- * symbol and `undefined` in an array hold no data, so they only cause a warning. Properties that are `undefined` are left
- * out, and `toJSON` is honoured. `rule` begins the messages, and `convert` can replace each value.
+ * Like `JSON.stringify`, but throws a `TypeError` for what it would leave out, or turn into `null` or `{}`. Only properties
+ * that are `undefined` are left out, and `toJSON` is honoured. `rule` begins the messages, and `convert` can replace each value.
  */
 export function writeJson(value: unknown, rule: string, convert?: (value: unknown) => unknown): string {
   const refusal = (what: string, key: string) => new TypeError(`${rule}, not ${what}${key && ` (at '${key}')`}`);
   const text = JSON.stringify(value, function (this: Record<string, unknown>, key: string, each: unknown) {
     const what = unwritable(each, this, key);
-    if (!what) return convert ? convert(each) : each;
-    if (each === value || !["function", "symbol", "undefined"].includes(typeof each)) throw refusal(what, key);
-    warnOnce(`${rule}, so ${what} ${Array.isArray(this) ? "becomes null" : `is left out (at '${key}')`}`);
-    return each;
+    if (what) throw refusal(what, key);
+    return convert ? convert(each) : each;
   }) as string | undefined;
   if (text === undefined) throw refusal("undefined", "");
   return text;

@@ -42,8 +42,8 @@ export function logTo(logger: Logger, queues: readonly string[]): Log {
       // A logger can fail on an error that it cannot print. That must not end the worker.
       console[level](message, {
         ...others,
-        error: describe(error, withoutCredentials),
-        loggerFailure: describe(failure, withoutCredentials),
+        error: describe(error),
+        loggerFailure: describe(failure),
       });
     }
   };
@@ -70,5 +70,5 @@ function printable(thrown: unknown, seen = new Set<unknown>()): unknown {
     error.stack = stack && withoutCredentials(stack);
     return Object.defineProperty(error, "name", { value: name, writable: true, configurable: true });
   });
-  return copy ?? describe(thrown, withoutCredentials);
+  return copy ?? describe(thrown);
 }

@@ -1,5 +1,4 @@
 // JavaScript has no compiler to catch a misspelt option, so options are checked when they are passed.
-import { warnOnce } from "./warnings.js";
 
 /** The names of all options of `T`. The compiler checks that none is missing. */
 export type OptionNames<T> = Readonly<Record<keyof T, true>>;
@@ -21,6 +20,9 @@ export function checkOptions(what: string, options: object, known: Readonly<Reco
   }
   for (const name of Object.keys(options)) {
     if (Object.hasOwn(known, name) || (options as Record<string, unknown>)[name] === undefined) continue;
+    // Its most similar name would be `strictOrder`, which means something else.
+    if (name === "strict")
+      throw new TypeError(`unknown option 'strict' in ${what}; remove it, because its checks always apply`);
     const names = Object.keys(known);
     const similar = similarName(name, names);
     const advice = similar ? `did you mean '${similar}'?` : `the options are ${names.join(", ")}`;
@@ -42,8 +44,8 @@ function similarName(given: string, names: string[]): string | undefined {
  * integer in a string is left to the node, which accepts it.
  */
 export function finite(name: string, value: number | undefined): number | undefined {
-  if (Number.isNaN(value) || value === -Infinity) throw new RangeError(`${name} must be a number, not ${value}`);
-  if (value !== Infinity) return value;
-  if (name !== "maxLeased" && name !== "rate") warnOnce(`${name} cannot be Infinity, so its default is used`);
-  return undefined;
+  if (value === Infinity && (name === "maxLeased" || name === "rate")) return undefined;
+  if (typeof value === "number" && !Number.isFinite(value))
+    throw new RangeError(`${name} must be a number, not ${value}`);
+  return value;
 }

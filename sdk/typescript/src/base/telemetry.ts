@@ -1,6 +1,6 @@
 // Spans and metrics by OpenTelemetry's messaging conventions. All their names are in this file.
 import type * as Otel from "@opentelemetry/api";
-import { unmasked, type Mask } from "./credentials.js";
+import { withoutCredentials } from "./credentials.js";
 import { readContext, writeContext, type Carrier } from "./trace-context.js";
 import { describe, GiveBack, RetryLater } from "./verdicts.js";
 
@@ -16,8 +16,6 @@ export interface Operation {
   count?: number;
   /** For how long it has been going on. */
   agoMs?: number;
-  /** For the error that the span records. */
-  mask?: Mask;
 }
 
 type Located = Operation & { url: string };
@@ -62,7 +60,7 @@ async function inSpan<R>(api: typeof Otel, operation: Located, work: (trace: Car
     const trace = api.isSpanContextValid(span.spanContext()) ? writeContext(span.spanContext()) : {};
     return await api.context.with(api.trace.setSpan(api.context.active(), span), () => work(trace));
   } catch (error) {
-    recordFailure(api, span, labels, error, operation.mask ?? unmasked);
+    recordFailure(api, span, labels, error);
     throw error;
   } finally {
     span.end();
@@ -70,18 +68,17 @@ async function inSpan<R>(api: typeof Otel, operation: Located, work: (trace: Car
   }
 }
 
-function recordFailure(api: typeof Otel, span: Otel.Span, labels: Otel.Attributes, error: unknown, mask: Mask): void {
+function recordFailure(api: typeof Otel, span: Otel.Span, labels: Otel.Attributes, error: unknown): void {
   if (error instanceof GiveBack || error instanceof RetryLater) return;
   labels["error.type"] = error instanceof Error ? error.name : "_OTHER";
   span.setAttributes(labels).setStatus({ code: api.SpanStatusCode.ERROR });
-  span.recordException(error instanceof Error ? masked(error, mask) : describe(error, mask));
+  span.recordException(error instanceof Error ? masked(error) : describe(error));
 }
 
-function masked(error: Error & { code?: string }, mask: Mask): Otel.Exception {
-  if (mask === unmasked) return error;
-  const message = mask(String(error.message));
+function masked(error: Error & { code?: string }): Otel.Exception {
+  const message = withoutCredentials(String(error.message));
   if (message === error.message) return error;
-  return { name: error.name, code: error.code, message, stack: error.stack && mask(error.stack) };
+  return { name: error.name, code: error.code, message, stack: error.stack && withoutCredentials(error.stack) };
 }
 
 function labelsOf({ url, queue, type, name = type }: Located): Otel.Attributes {

@@ -1,6 +1,6 @@
 import { Buffer } from "node:buffer";
 import { inspect } from "node:util";
-import { unmasked, type Mask } from "./credentials.js";
+import { withoutCredentials } from "./credentials.js";
 import { checkedMs } from "./durations.js";
 import { checkOptions } from "./option-checks.js";
 import type { Done, Split } from "./outputs.js";
@@ -72,7 +72,7 @@ export interface StepFailure {
 /** A `Reject` that you have caught. */
 export interface StepRejection extends Reject {
   /**
-   * With `strict: "0.6"`, a step's rejection has this in place of a cause. It describes the step's last error, or the cause
+   * A step's rejection has this in place of a cause. It describes the step's last error, or the cause
    * of the `Reject` that its work threw, and is the same in the first run and in a replay.
    */
   failure?: StepFailure;
@@ -141,18 +141,19 @@ export interface Counts {
 }
 
 /** Never throws, whatever the handler threw. */
-export function verdictOf(thrown: unknown, mask = unmasked): Verdict {
-  return attempt(() => requested(thrown, mask)) ?? { action: "retry", error: describe(thrown, mask), cause: thrown };
+export function verdictOf(thrown: unknown): Verdict {
+  return attempt(() => requested(thrown)) ?? { action: "retry", error: describe(thrown), cause: thrown };
 }
 
-function requested(thrown: unknown, mask: Mask): Verdict | undefined {
+function requested(thrown: unknown): Verdict | undefined {
   if (thrown instanceof RetryLater)
-    return { action: "retry", delayMs: delayOf(thrown), error: mask(String(thrown.message)) };
+    return { action: "retry", delayMs: delayOf(thrown), error: withoutCredentials(String(thrown.message)) };
   if (thrown instanceof GiveBack)
     return { action: "release", delayMs: delayOf(thrown), ...(holding.has(thrown) && { hold: true }) };
-  if (thrown instanceof Reject) return { action: "reject", error: withNested(String(thrown.message), thrown, mask) };
+  if (thrown instanceof Reject)
+    return { action: "reject", error: withNested(withoutCredentials(String(thrown.message)), thrown) };
   const members = membersOf(thrown);
-  return members.length === 1 ? requested(members[0], mask) : undefined;
+  return members.length === 1 ? requested(members[0]) : undefined;
 }
 
 /** A subclass may have replaced the delay that the constructor has checked. */
@@ -160,9 +161,12 @@ function delayOf({ delayMs }: { delayMs?: number }): number | undefined {
   return delayMs === undefined ? undefined : checkedMs("delayMs", delayMs);
 }
 
-/** The text of an error, followed by those of its causes and of the members of an `AggregateError`. Never throws. */
-export function describe(thrown: unknown, mask = unmasked): string {
-  return withNested(ownText(thrown), thrown, mask);
+/**
+ * The text of an error, followed by those of its causes and of the members of an `AggregateError`. It masks credentials, and
+ * never throws.
+ */
+export function describe(thrown: unknown): string {
+  return withNested(ownText(thrown), thrown);
 }
 
 /**
@@ -196,7 +200,7 @@ function frames(error: unknown, isCause: boolean, bytesMax: number): string {
   return kept && heading + kept;
 }
 
-function withNested(text: string, outermost: unknown, mask: Mask): string {
+function withNested(text: string, outermost: unknown): string {
   const texts = [text];
   const seen = new Set([outermost]);
   for (const error of seen) {
@@ -207,8 +211,8 @@ function withNested(text: string, outermost: unknown, mask: Mask): string {
       if (!text.endsWith(innerText)) texts.push(innerText);
     }
   }
-  if (texts.length === 1) return mask(text);
-  return texts.map((each) => mask(each).slice(0, OUTER_CHARACTERS_MAX)).join("; caused by ");
+  if (texts.length === 1) return text;
+  return texts.map((each) => each.slice(0, OUTER_CHARACTERS_MAX)).join("; caused by ");
 }
 
 /** `error` and `suppressed` are those of a `SuppressedError`, which `using` throws. */
@@ -224,12 +228,12 @@ function membersOf(error: unknown): unknown[] {
 }
 
 function ownText(thrown: unknown): string {
-  return (
+  return withoutCredentials(
     attempt(() =>
       isError(thrown) || typeof thrown === "string" ? String(thrown) : inspect(withoutRequests(thrown)),
     ) ??
-    attempt(() => Error.prototype.toString.call(thrown)) ??
-    "an error that cannot be printed"
+      attempt(() => Error.prototype.toString.call(thrown)) ??
+      "an error that cannot be printed",
   );
 }
 

@@ -45,7 +45,7 @@ export interface ItemOptions {
   maxDelayMs?: number;
   /**
    * A duplicate that has begun its workflow counts as running, even while it waits for a signal or sleeps. It is then not
-   * replaced, and this item runs after it. Default: true for strict tasks.
+   * replaced, and this item runs after it. Default: true for tasks.
    */
   protectStarted?: boolean;
 }

@@ -1,5 +1,3 @@
-import { refuseOrWarn, type Strictness } from "../base/strictness.js";
-import { warnOnce } from "../base/warnings.js";
 import { firstChange } from "../values/loss-check.js";
 import { validate, type StandardSchema } from "../values/type-check.js";
 import { Client } from "./client.js";
@@ -19,7 +17,7 @@ export interface StoredJob {
 
 /** What a restored handle takes from its task. */
 interface Source {
-  tasks: { client: Client; strict: Strictness };
+  tasks: { client: Client };
   schema?: StandardSchema;
 }
 
@@ -42,14 +40,13 @@ export class Job<R = unknown> {
   readonly duplicate: boolean;
   readonly #client: Client;
   readonly #kind: string | undefined;
-  readonly #strict: Strictness | undefined;
   readonly #ref: JobRef;
   readonly #schema: StandardSchema<unknown, R> | undefined;
 
   /** @internal */
   constructor(
     client: Client,
-    job: { queue: string; kind?: string; ref: JobRef; duplicate?: boolean; strict?: Strictness },
+    job: { queue: string; kind?: string; ref: JobRef; duplicate?: boolean },
     schema?: StandardSchema<unknown, R>,
   ) {
     this.queue = job.queue;
@@ -57,7 +54,6 @@ export class Job<R = unknown> {
     this.duplicate = job.duplicate ?? false;
     this.#client = client;
     this.#kind = job.kind;
-    this.#strict = job.strict;
     this.#ref = job.ref;
     this.#schema = schema;
   }
@@ -66,11 +62,7 @@ export class Job<R = unknown> {
   static restore({ queue, kind, id, alias, duplicate }: StoredJob, call: MakeCall): Job {
     const source = sources.get(`${queue} ${kind}`);
     const client = source?.tasks.client ?? Object.assign(new Client(), { call });
-    return new Job(
-      client,
-      { queue, kind, ref: alias ? { alias } : id, duplicate, strict: source?.tasks.strict },
-      source?.schema,
-    );
+    return new Job(client, { queue, kind, ref: alias ? { alias } : id, duplicate }, source?.schema);
   }
 
   /** @internal */
@@ -83,7 +75,7 @@ export class Job<R = unknown> {
     const result = await this.#use((ref) => {
       const waiting = this.#client.result(this.queue, ref, options);
       // A job that did not exist yet can be checked only afterwards.
-      return typeof ref === "string" || this.#strict !== "0.6" ? waiting : waiting.finally(() => this.#resolveAlias());
+      return typeof ref === "string" ? waiting : waiting.finally(() => this.#resolveAlias());
     });
     return validate(this.#schema, this.#schema ? result : (result ?? null), "the job's result");
   }
@@ -99,18 +91,14 @@ export class Job<R = unknown> {
   }
 
   /** Cancels the job and its parts. */
-  async cancel(options?: CancelOptions): Promise<CancelResult> {
-    const result = await this.#use((ref) => this.#client.cancel(this.queue, ref, options));
-    if (result.state === "gone" && !this.id && this.#strict !== "0.6") {
-      warnOnce('a cancel by alias found no job; only strict: "0.6" looks in an outbox');
-    }
-    return result;
+  cancel(options?: CancelOptions): Promise<CancelResult> {
+    return this.#use((ref) => this.#client.cancel(this.queue, ref, options));
   }
 
   /** Sends a value that the handler receives with `waitFor`. */
   async signal(name: string, value?: unknown): Promise<SignalResult> {
     const problem = firstChange(value);
-    refuseOrWarn(this.#strict, problem && `in a signal, ${problem}`);
+    if (problem) throw new TypeError(`in a signal, ${problem}`);
     return this.#use((ref) => this.#client.signal(this.queue, ref, name, value));
   }
 
@@ -129,11 +117,7 @@ export class Job<R = unknown> {
   }
 
   async #use<A>(call: (ref: JobRef) => Promise<A>): Promise<A> {
-    if (this.id || !this.#kind) return call(this.#ref);
-    if (this.#strict === "0.6") return call(await this.#resolveAlias({ after_outbox: true }));
-    // The earlier modes only warn, so a lookup that fails must not fail the call.
-    const [answer] = await Promise.all([call(this.#ref), Promise.allSettled([this.#resolveAlias()])]);
-    return answer;
+    return call(this.id || !this.#kind ? this.#ref : await this.#resolveAlias({ after_outbox: true }));
   }
 
   /** Resolves to the job's id if it exists, because the alias could pass to another job before the next call. */
@@ -143,7 +127,7 @@ export class Job<R = unknown> {
     if (state === "gone") return this.#ref;
     if (item.kind !== this.#kind) {
       const problem = `the alias names a job of the kind '${item.kind ?? ""}', not '${this.#kind}'`;
-      refuseOrWarn(this.#strict, `${problem}; give the jobs of each task their own aliases`);
+      throw new TypeError(`${problem}; give the jobs of each task their own aliases`);
     }
     return item.origin ?? this.#ref;
   }

@@ -2,11 +2,9 @@ import { Buffer } from "node:buffer";
 import type { QueueProduceItem } from "../base/messages.js";
 import { currentTrace } from "../base/telemetry.js";
 import { traced } from "../base/trace-context.js";
-import { warnOnce } from "../base/warnings.js";
 import { checkItem, ITEM_OPTIONS, writeItem, type ItemOptions } from "./items.js";
 import { BODY_BYTES_MAX, checkProduce, checkQueueName, demand, Refused } from "./node-checks.js";
 
-const ROW_OPTIONS = { ...ITEM_OPTIONS, strict: true } as const;
 const TEXT_FIELDS = ["reference", "tenant", "group", "unique_key", "alias"] as const;
 
 /** The values of a row in the outbox table, by the names of their columns. */
@@ -24,23 +22,18 @@ export interface OutboxRow {
  * that transaction commits. The row carries the trace of the active span. This function contacts neither a database nor
  * a node.
  *
- * It throws a `TypeError` for a row that every node refuses. A row above a node's default size limit causes a warning, or
- * with `strict` a `RangeError`.
+ * It throws a `TypeError` for a row that every node refuses, and a `RangeError` for a row above 5 MB.
  */
-export function outboxRow<T>(queue: string, payload: T, options: ItemOptions & { strict?: boolean } = {}): OutboxRow {
+export function outboxRow<T>(queue: string, payload: T, options: ItemOptions = {}): OutboxRow {
   if (typeof queue !== "string") throw new TypeError(`queue must be a name, not ${typeof queue}`);
-  checkItem("the options of outboxRow", options, ROW_OPTIONS);
+  checkItem("the options of outboxRow", options, ITEM_OPTIONS);
   const item = writeItem(payload, options);
   const trace = currentTrace();
   const { kind, utf8, ...others } = trace.traceparent ? traced(item, trace) : item;
   const row = { queue, kind: kind || null, payload: utf8 ?? null, options: JSON.stringify(others) };
   readOutboxRow(row);
   if (Buffer.byteLength(row.payload ?? "") + Buffer.byteLength(row.options) > BODY_BYTES_MAX) {
-    const message =
-      "a node refuses an outbox row above 5 MB, unless you raise its setting http.produce-body-max; " +
-      "store large files elsewhere and send their address";
-    if (options.strict) throw new RangeError(message);
-    warnOnce(message);
+    throw new RangeError("an outbox row can have up to 5 MB; store large files elsewhere and send their address");
   }
   return row;
 }

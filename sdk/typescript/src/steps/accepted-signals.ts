@@ -18,12 +18,11 @@ export class AcceptedSignals {
   constructor(private readonly context: StepContext) {}
 
   accept(signal: string): void {
-    if (this.context.isCurrent && !this.#recorded().includes(signal)) this.#unrecorded.add(signal);
+    if (!this.#recorded().includes(signal)) this.#unrecorded.add(signal);
   }
 
   /** Halts the attempt if the signal has fitted before. */
   refuse(signal: string, problem: string): void {
-    if (!this.context.isCurrent) return;
     if (this.#recorded().includes(signal)) throw this.context.values.unreadable(`the signal '${signal}'`, problem);
     this.#refused.set(signal, problem);
   }

@@ -1,18 +1,17 @@
 import type { Warn } from "../base/log.js";
 import type { QueueLeaseItem } from "../base/messages.js";
-import type { StepRules } from "../base/strictness.js";
+import type { StepRules } from "../base/step-rules.js";
 import type { MakeCall } from "../client/queue-declaration.js";
 import type { Route } from "../worker/handlers.js";
 import { AcceptedSignals } from "./accepted-signals.js";
 import { Branches } from "./branches.js";
 import { Records } from "./checkpoints.js";
-import { EarlierRules } from "./earlier-modes/rules.js";
-import type { ErrorRules } from "./error-rules.js";
 import type { Item } from "./item.js";
 import type { QueueSettings } from "./queue-settings.js";
 import { Turns } from "./replay-order.js";
 import { StepErrors } from "./step-errors.js";
 import { CheckedValues } from "./step-values.js";
+import { StoredErrors } from "./stored-errors/stored-errors.js";
 import { Awaits } from "./unawaited-calls.js";
 import { Places } from "./wait-order.js";
 
@@ -33,17 +32,15 @@ export interface StepLinks {
 export class StepContext {
   readonly branches: Branches;
   readonly records: Records;
-  readonly errors: ErrorRules;
-  /** The earlier modes get their outcomes in any order. */
-  readonly turns?: Turns;
+  readonly turns: Turns;
+  readonly storedErrors: StoredErrors;
+  readonly errors = new StepErrors(this);
   readonly places = new Places(this);
   readonly values = new CheckedValues(this);
   readonly awaits = new Awaits(this);
   readonly acceptedSignals = new AcceptedSignals(this);
   /** Each `Reject` that a step or wait has thrown. */
   readonly rejections = new WeakSet<object>();
-  /** Whether the rules of 0.6 apply. */
-  readonly isCurrent: boolean;
   /** The longest hold that a step has asked for. The attempt may end with what a concurrent step has thrown. */
   holdMs = 0;
   #warnedOfCancel = false;
@@ -54,26 +51,25 @@ export class StepContext {
     readonly links: StepLinks,
     abandonHandler: () => void,
   ) {
-    this.isCurrent = links.rules.strict === "0.6";
-    this.branches = new Branches(abandonHandler, this.isCurrent);
+    this.branches = new Branches(abandonHandler);
     this.records = new Records(item, leased, links, this.branches);
-    if (this.isCurrent) this.turns = new Turns(this.records.trail);
-    this.errors = this.isCurrent ? new StepErrors(this) : new EarlierRules(this);
+    this.turns = new Turns(this.records.trail);
+    this.storedErrors = new StoredErrors(this.records, this.branches);
   }
 
   /** Comes before each step or wait, and loads the records. */
   async prepare(step: string): Promise<void> {
     this.#checkNotCancelled(step);
-    await Promise.all([this.records.load(), this.errors.tracker?.beforeCall(step)]);
+    await this.records.load();
     if (this.records.trail.length > 0) this.records.trail.reach(this.branches.scope.storedName(step));
-    this.errors.guard?.noteCall(step);
+    this.storedErrors.noteCall(step);
     this.#checkNotCancelled(step);
   }
 
   /** Halts the attempt once its other branches are idle, and resolves to what the wait must throw. */
   async suspend(what: string): Promise<Error> {
     await this.branches.letOthersProceed();
-    return this.errors.tracker?.beforeWait() ?? this.branches.wait(what);
+    return this.branches.wait(what);
   }
 
   #checkNotCancelled(step: string): void {

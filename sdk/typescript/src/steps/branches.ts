@@ -4,8 +4,7 @@ import { mayStayUnhandled } from "../base/unhandled-rejections.js";
 import { describe, Reject } from "../base/verdicts.js";
 import { checkName } from "../client/node-checks.js";
 import { Scope } from "./checkpoint-names.js";
-import { replaces } from "./endings.js";
-import type { Thrown } from "./error-rules.js";
+import { replaces, type Thrown } from "./endings.js";
 import { Waiting } from "./step-methods.js";
 
 /** A handler that retries in a loop would catch `Waiting` for ever. After so many refused steps, it is left behind. */
@@ -14,8 +13,8 @@ const REFUSALS_MAX = 100;
 /** The handler, a round or the work of a step. */
 export interface Caller {
   running: Set<Promise<unknown>>;
-  /** The error of an inner step, which is then the error of this step too. */
-  failed?: Thrown;
+  /** An inner step that has failed. Its error is then the error of this step too. */
+  failed?: Thrown & { name: string };
 }
 
 /** A step whose work is running. If a halt is thrown inside it, what it returns or throws is not its outcome. */
@@ -23,7 +22,6 @@ interface RunningStep extends Caller {
   parent?: RunningStep;
   halt?: Error;
   abandon?: (thrown: Error) => void;
-  onSuccess?: () => void;
   hasCalled?: boolean;
   ended?: boolean;
   /** The names that its work has claimed. */
@@ -38,6 +36,8 @@ const place = new AsyncLocalStorage<{ owner: Branches; scope: Scope; step?: Runn
  * A wait, or a write that fails, halts the attempt: steps that have been called still finish and are stored, later ones
  * are refused, and it no longer matters how the handler ends. That is why no `catch` in a handler can swallow a wait, or
  * mistake a step that was not stored for a step that has failed.
+ *
+ * A step ends only after its inner steps, and can start them even if the handler has ended.
  */
 export class Branches {
   readonly outside = new Scope();
@@ -53,11 +53,7 @@ export class Branches {
   /** Whether the steps that are running can still start inner steps. */
   #sparesRunningSteps = true;
 
-  /** With `joinsInnerSteps`, a step ends only after its inner steps, and can start them even if the handler has ended. */
-  constructor(
-    private readonly abandonHandler: () => void,
-    private readonly joinsInnerSteps: boolean,
-  ) {}
+  constructor(private readonly abandonHandler: () => void) {}
 
   /** What further calls throw. */
   get halt(): Error | undefined {
@@ -84,13 +80,13 @@ export class Branches {
   }
 
   get caller(): Caller {
-    return this.#joiningStep ?? this.scope;
+    return this.#runningStep ?? this.scope;
   }
 
   /** A timer or a callback can keep the context of a step that has ended. */
-  get #joiningStep(): RunningStep | undefined {
+  get #runningStep(): RunningStep | undefined {
     const step = this.#place?.step;
-    return this.joinsInnerSteps && !step?.ended ? step : undefined;
+    return step?.ended ? undefined : step;
   }
 
   /** A connection pool can call one job's code in the asynchronous context of another. */
@@ -133,7 +129,7 @@ export class Branches {
   }
 
   #refusal(scope: Scope): Error | undefined {
-    const step = this.#joiningStep;
+    const step = this.#runningStep;
     if (step && !step.halt && this.#sparesRunningSteps) return step.failed && asError(step.failed.error);
     if (this.halt) return this.halt;
     if (this.#ended) return new Error("the handler has ended; await each step");
@@ -152,20 +148,19 @@ export class Branches {
    * Runs the work of a step, and then `finish` if the work has made calls. If it fails, the names that it has claimed are
    * free for the next call of that step.
    */
-  async runStep(work: () => unknown, finish?: (step: Caller) => Promise<void>): Promise<unknown> {
+  async runStep(work: () => unknown, finish: (step: Caller) => Promise<void>): Promise<unknown> {
     const step: RunningStep = { parent: this.#place?.step, claims: [], running: new Set() };
     try {
       const value = await new Promise((resolve, reject) => {
         step.abandon = reject;
         Promise.resolve(place.run({ owner: this, scope: this.scope, step }, work)).then(resolve, reject);
       });
-      if (finish && step.hasCalled) await finish(step);
+      if (step.hasCalled) await finish(step);
       if (step.halt) throw step.halt;
       if (step.failed) throw step.failed.error;
-      step.onSuccess?.();
       return value;
     } catch (thrown) {
-      while (this.joinsInnerSteps && step.running.size > 0) await Promise.all(step.running);
+      while (step.running.size > 0) await Promise.all(step.running);
       if (!(thrown instanceof Reject)) for (const [used, name] of step.claims) used.delete(name);
       throw step.halt ?? thrown;
     } finally {
@@ -174,16 +169,10 @@ export class Branches {
   }
 
   /** Makes an error that of the caller's step, whatever its work catches. Returns false outside a step. */
-  failEnclosingStep(error: unknown): boolean {
-    const step = this.#joiningStep;
-    if (step) step.failed ??= { error };
+  failEnclosingStep(name: string, error: unknown): boolean {
+    const step = this.#runningStep;
+    if (step) step.failed ??= { name, error };
     return step !== undefined;
-  }
-
-  /** Calls `react` if the work of the caller's step returns. */
-  ifStepSucceeds(react: () => void): void {
-    const step = this.#place?.step;
-    if (step) step.onSuccess = react;
   }
 
   runRound(scope: Scope, body: () => unknown): unknown {

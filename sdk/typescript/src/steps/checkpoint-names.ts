@@ -43,7 +43,7 @@ export interface StepCall {
 /** Where the names of steps are unique: one round of a loop, or the handler outside its loops. */
 export class Scope {
   readonly used = new Set<string>();
-  /** How often each step was called. A step can be called again after it has thrown. */
+  /** How often each step was called. A step can be called again after it has thrown a stored error. */
   readonly calls = new Map<string, number>();
   /** The latest write of each name that `save` has used. Writes of one name are sent in order. */
   readonly saves = new Map<string, Promise<unknown>>();
@@ -61,11 +61,6 @@ export class Scope {
 
   storedName(name: string): string {
     return this.round ? prefixed(`${PREFIX.round}${this.label}/`, name) : name;
-  }
-
-  /** The stored names of the calls so far, including those that have thrown. */
-  calledNames(): string[] {
-    return [...this.used, ...this.calls.keys()].map((name) => this.storedName(name));
   }
 
   /** The fields of a write that belongs to this scope. */

@@ -4,6 +4,11 @@ import { unknownText } from "../values/declared-types.js";
 
 export const UNKNOWN_KIND_DELAY_MS = 30_000;
 
+/** What a handler, its middleware or a step has thrown. */
+export interface Thrown {
+  error: unknown;
+}
+
 /** Gives a job back, because this worker's code cannot read what is stored for it. */
 export class Unreadable extends GiveBack {
   constructor(subject: string, problem: string) {

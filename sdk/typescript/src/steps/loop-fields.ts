@@ -1,6 +1,5 @@
 import { createHash } from "node:crypto";
 import { isPlainObject, type Fields } from "../base/objects.js";
-import { refuseOrWarn } from "../base/strictness.js";
 import { unknownText } from "../values/declared-types.js";
 import type { StepContext } from "./attempt-state.js";
 import { PREFIX } from "./checkpoint-names.js";
@@ -35,10 +34,9 @@ export class LoopFields {
       (field) => !Object.hasOwn(next, field) && !this.declared.has(field) && !marks.includes(this.#mark(field)),
     );
     if (erased.length === 0) return;
-    refuseOrWarn(
-      this.context.links.rules.strict,
+    throw this.context.values.unreadable(
+      `the loop '${this.name}'`,
       `${unknownText(erased)}, and the loop would erase it (copy it to the next state, name it in the initial state, or declare a schema)`,
-      (problem) => this.context.values.unreadable(`the loop '${this.name}'`, problem),
     );
   }
 

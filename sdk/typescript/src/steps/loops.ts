@@ -33,7 +33,7 @@ export class Loops {
 
   /** Only its writes count as running calls, because a wait in its body waits for all of those. */
   async loop(name: string, body: Body, initial: unknown, options: LoopOptions): Promise<unknown> {
-    const { branches, records, values, awaits, errors } = this.context;
+    const { branches, records, values, awaits, storedErrors } = this.context;
     const shapes = loopShapes(options);
     let stored = await branches.start<Checkpoint>(() => this.#begin(name, body, initial, shapes.state));
     let carried: Fields | undefined;
@@ -49,14 +49,14 @@ export class Loops {
         await awaits.finish(scope);
         while (scope.running.size > 0) await Promise.all(scope.running);
         scope.ended = true;
-        if (errors.guard && !branches.halt) await errors.guard.check();
+        if (!branches.halt) await storedErrors.check();
         // Later rounds have no records of earlier attempts.
         if (stored === first && !branches.halt) await warnOfUnreached(this.context, scope);
         const next: unknown = returned instanceof Again && returned.state;
         if (known && isPlainObject(next) && !branches.halt) {
           // Only the first state of an attempt can come from other code.
           if (stored === first && next !== state) known.checkKept(before, next);
-          if (this.context.isCurrent) await branches.start(() => known.recordAdded(before, next));
+          await branches.start(() => known.recordAdded(before, next));
         }
         carried = added && (returned instanceof Again ? added : carriedByResult(added, returned, state, options));
         stored = await branches.start(() => this.#advance(scope, returned, shapes, carried));
@@ -70,7 +70,7 @@ export class Loops {
   }
 
   async #begin(name: string, body: Body, initial: unknown, shape: Shape): Promise<Checkpoint> {
-    const { branches, records, errors, values } = this.context;
+    const { branches, records, values } = this.context;
     if (typeof body !== "function") throw new TypeError(`the loop '${name}' needs a function that runs one round`);
     checkName(name);
     if (Buffer.byteLength(name) > NAME_BYTES_MAX)
@@ -86,7 +86,6 @@ export class Loops {
     this.running = name;
     await this.context.prepare(name);
     const stored = records.steps.get(PREFIX.loop + name);
-    if (stored && stored.round! > 1) errors.tracker?.note("round-finished");
     return (
       stored ?? records.write({ name: PREFIX.loop + name, round: 1, value: await values.encode(name, initial, shape) })
     );
@@ -101,17 +100,14 @@ export class Loops {
     const added = isPlainObject(json) ? unknown.filter((field) => Object.hasOwn(json, field)) : [];
     const fields = Object.fromEntries(added.map((field) => [field, (json as Fields)[field]]));
     // A field that has appeared while another is absent may have been renamed, and its value must not be reset.
-    const [absent] =
-      this.context.isCurrent && added[0]
-        ? await absentFields(shape.withoutRetired(json) as Fields, shape.validate)
-        : [];
+    const [absent] = added[0] ? await absentFields(shape.withoutRetired(json) as Fields, shape.validate) : [];
     if (absent) throw values.unreadable(subject, `${unknownText(added)}, and ${absent} is missing`);
     for (const field of added) delete (json as Fields)[field];
     return { state: await values.restore(subject, json, shape), added: fields };
   }
 
   async #advance(scope: Scope, returned: unknown, shapes: Shapes, carried?: Fields): Promise<Checkpoint> {
-    const { records, errors, values } = this.context;
+    const { records, values } = this.context;
     assert(scope.ended, "a round's records are needed until it has ended");
     const { loop, number } = scope.round!;
     const finished = !(returned instanceof Again);
@@ -120,11 +116,9 @@ export class Loops {
       : values.encode(loop, returned.state, shapes.state));
     const state = carried && records.decode({ name: loop, value });
     if (isPlainObject(state)) value = await values.encode(loop, { ...carried, ...state }, new Shape());
-    await errors.tracker?.afterRound(scope);
     await this.context.prepare(loop);
     const stored = await records.write({ name: PREFIX.loop + loop, round: number + 1, value, finished });
     records.forgetRound(stored.name);
-    errors.tracker?.note("round-finished");
     return stored;
   }
 }

@@ -1,4 +1,3 @@
-import type { Strictness } from "../base/strictness.js";
 import type { Verdict } from "../base/verdicts.js";
 
 const DOUBLINGS_MAX = 64;
@@ -22,7 +21,6 @@ export interface RouteInfo {
   queue?: string;
   kind: string;
   limits?: Limits;
-  strict?: Strictness;
   /** In a batch worker, the routes with the same number share their batches. */
   handler?: number;
 }

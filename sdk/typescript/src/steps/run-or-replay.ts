@@ -3,9 +3,10 @@ import { checkOptions } from "../base/option-checks.js";
 import { holdMsOf, Reject, verdictOf } from "../base/verdicts.js";
 import { Shape, VALUE_OPTIONS, type ValueOptions } from "../values/declared-types.js";
 import type { StepContext } from "./attempt-state.js";
+import type { StepCall } from "./checkpoint-names.js";
 import { overridesHandler, Unreadable } from "./endings.js";
-import { attemptsAddress, type AttemptsRecord, type StepCall } from "./error-rules.js";
 import { Cancelled } from "./item.js";
+import { attemptsAddress, type AttemptsRecord } from "./step-errors.js";
 import type { StepOptions } from "./step-methods.js";
 
 const ONCE_OPTIONS = { attempts: true, ...VALUE_OPTIONS } as const;
@@ -41,16 +42,15 @@ export class Effects {
 
   /** Replays the outcome of a step. If there is none, `run` must store one. */
   async step(name: string, shape: Shape, run: (call: StepCall) => Promise<Checkpoint>): Promise<unknown> {
-    const { branches, records, errors, values, turns, places } = this.context;
+    const { branches, records, storedErrors, values, turns, places } = this.context;
     const { scope } = branches;
     branches.claim(name);
     const call = { scope, name, number: (scope.calls.get(name) ?? 0) + 1 };
     scope.calls.set(name, call.number);
-    errors.tracker?.note("called", call);
     await this.context.prepare(name);
     let stored: Checkpoint;
     try {
-      errors.replay(call);
+      storedErrors.replay(call);
       stored = records.steps.get(scope.storedName(name)) ?? (await (this.#resumeRejection(call) ?? run(call)));
     } catch (error) {
       scope.used.delete(name);
@@ -59,13 +59,12 @@ export class Effects {
     const position = records.positionOf(stored);
     records.trail.noteOutcome(stored, position);
     const noteStep = () => places.noteStep(stored.name, position);
-    const turn = turns?.ofStep(position, branches.runningCount === 1)?.then(noteStep);
+    const turn = turns.ofStep(position, branches.runningCount === 1)?.then(noteStep);
     if (!turn) noteStep();
     if (stored.rejected) {
       if (turn) await turn;
       throw this.#rejectionOf(call, stored.value);
     }
-    errors.tracker?.note("returned", call);
     // A value that does not fit halts the attempt at once, before a concurrent step can start.
     const value = values.restore(`the step '${name}'`, records.decode(stored), shape);
     return turn ? (await Promise.all([value, turn]))[0] : value;
@@ -75,9 +74,8 @@ export class Effects {
     if (this.context.links.rules.inTransaction) await this.#checkNoTransaction(call.name);
     const recording = [this.context.acceptedSignals.record(), this.context.places.store()].filter((each) => !!each);
     if (recording.length > 0) await Promise.all(recording);
-    if (this.context.errors.guard) await this.context.errors.guard.check();
+    await this.context.storedErrors.check();
     this.checkRoom(call.name);
-    this.context.errors.tracker?.note("running");
     this.#executing++;
     try {
       const { misfit, ...outcome } = await this.#outcome(call, work, shape, attempts);
@@ -130,7 +128,7 @@ export class Effects {
     const stored = records.steps.get(scope.storedName(name)) ?? records.steps.get(name);
     if (!stored) return fallback;
     records.trail.reach(stored.name);
-    if (stored.rejected && this.context.isCurrent) {
+    if (stored.rejected) {
       throw this.#rejectionOf({ scope: stored.name === name ? outside : scope, name, number: 1 }, stored.value);
     }
     // No other worker could help with a value that this attempt has saved, so a misfit rejects the job.
@@ -139,10 +137,10 @@ export class Effects {
   }
 
   async #outcome(call: StepCall, work: Work, shape: Shape, attempts: number | undefined): Promise<Outcome> {
-    const { branches, errors, values, awaits, isCurrent } = this.context;
+    const { branches, errors, values, awaits } = this.context;
     let value: unknown;
     try {
-      value = await branches.runStep(work, isCurrent ? (step) => awaits.finish(step) : undefined);
+      value = await branches.runStep(work, (step) => awaits.finish(step).then(() => errors.noteReturn(step)));
     } catch (thrown) {
       if (branches.isHalt(thrown)) throw thrown;
       this.#checkNotInterrupted(call.name);

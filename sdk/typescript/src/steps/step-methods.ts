@@ -5,7 +5,7 @@ import type { Job } from "../client/job.js";
 import type { ValueOptions } from "../values/declared-types.js";
 import type { StandardSchema } from "../values/type-check.js";
 
-/** The type of a value after it was stored as JSON. `undefined` becomes null. Before 0.6, a `Date` becomes a string. */
+/** The type of a value after it was stored as JSON. `undefined` becomes null. */
 export type Stored<T> = unknown extends T ? T : T extends void ? null : Parsed<T>;
 
 type Parsed<T> = T extends string | number | boolean
@@ -42,7 +42,7 @@ export interface LoopOptions<S = unknown, R = unknown> extends ValueOptions<S> {
 export interface WaitOptions<V = unknown> {
   /** Default: no limit. */
   timeoutMs?: number;
-  /** The value after `timeoutMs`. With `strict` tasks, a boolean default admits only signals that are booleans. */
+  /** The value after `timeoutMs`. A boolean default admits only signals that are booleans. */
   default?: V;
   /** Checks the signal, which can be any JSON. A signal that does not fit throws a `Reject`. */
   schema?: StandardSchema<unknown, V>;
@@ -51,7 +51,7 @@ export interface WaitOptions<V = unknown> {
 /**
  * The checkpoints of a job. They need a queue with `keepMs`. After a failure or a wait, the handler starts again from its
  * first line, and finished steps return their stored values. A name that is used twice rejects the job, except with
- * `save` and `saved`, or in different rounds of a `loop`. A value is up to 1 MiB of JSON. This describes `strict: "0.6"`.
+ * `save` and `saved`, or in different rounds of a `loop`. A value is up to 1 MiB of JSON.
  */
 export interface Steps {
   /** With a schema, a step resolves to the schema's output. */

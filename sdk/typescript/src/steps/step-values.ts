@@ -1,4 +1,3 @@
-import { refuseOrWarn } from "../base/strictness.js";
 import { attempt, describe } from "../base/verdicts.js";
 import { Job } from "../client/job.js";
 import { unknownText, type Reading, type Shape } from "../values/declared-types.js";
@@ -65,19 +64,17 @@ export class CheckedValues {
   }
 
   #encode(name: string, value: unknown, shape: Shape): string | Promise<string> {
-    const { records, links } = this.context;
-    // Steps had no schemas before 0.6, so no earlier program can rely on less strict checks for them.
-    const strict = shape.schema ? "0.6" : links.rules.strict;
+    const { records } = this.context;
     const all = changesIn(value ?? null);
     // A handle is restored without a schema, and a misplaced `Again` has a message of its own.
     const changes = all.filter((each) => !(each.value instanceof Job || each.value instanceof Again));
-    checkWritable(changes, strict);
+    checkWritable(changes);
     const text = writeStepValue(value, all);
     const found = shape.schema
       ? shape.problemOf(records.decode({ name, value: text }), changes)
       : firstUnrestored(changes);
     return andThen(found, (problem) => {
-      refuseOrWarn(strict, problem);
+      if (problem) throw new TypeError(problem);
       return text;
     });
   }

@@ -1,5 +1,4 @@
 import { setImmediate as nextTurn } from "node:timers/promises";
-import { refuseOrWarn } from "../base/strictness.js";
 import { isUnhandled, mayStayUnhandled } from "../base/unhandled-rejections.js";
 import { describe, Reject } from "../base/verdicts.js";
 import { warnOnce } from "../base/warnings.js";
@@ -94,15 +93,15 @@ export class Awaits {
     const { caller } = this.context.branches;
     if (!step.awaited || !this.#unawaitedBefore(step, caller)) return undefined;
     this.#warnOfUnawaited();
-    return this.context.isCurrent ? this.#awaitEarlier(step, caller) : undefined;
+    return this.#awaitEarlier(step, caller);
   }
 
   /** Call it when a handler, round or step has returned. It waits for that caller's calls, and then checks them. */
   async finish(caller = this.context.branches.caller): Promise<void> {
-    const { branches, item, links, turns } = this.context;
+    const { branches, item, turns } = this.context;
     const [wasHalted, hasCaught] = [branches.halt !== undefined, this.#rejected.has(caller)];
     // A call that only waits for its turn has not been abandoned.
-    while (turns?.isBusy && caller.running.size > 0) await nextTurn();
+    while (turns.isBusy && caller.running.size > 0) await nextTurn();
     const hasCaughtWait = this.#rejected
       .get(caller)
       ?.some((each) => each.error instanceof Waiting && each.outcome.awaited);
@@ -111,10 +110,9 @@ export class Awaits {
     if (!wasHalted && branches.halt instanceof Waiting && !item.signal.aborted) this.#reportOpenWait(caller, hasCaught);
     // If that step has failed since, a retry would run it again after its fallback.
     if (abandoned !== undefined && !item.signal.aborted) {
-      refuseOrWarn(
-        links.rules.strict,
-        "a step was not awaited to its end; await each step, and put a race or a timeout inside the step",
-        (problem) => branches.reject(`${problem} ('${abandoned}' was still running, and may have had its effect)`),
+      throw branches.reject(
+        "a step was not awaited to its end; await each step, and put a race or a timeout inside the step " +
+          `('${abandoned}' was still running, and may have had its effect)`,
       );
     }
     const rejected = this.#rejected.get(caller);
@@ -124,9 +122,8 @@ export class Awaits {
     if (hasCaughtWait || branches.failure || caller.failed || item.signal.aborted) return;
     const forgotten = rejected.find(({ outcome, error }) => !outcome.awaited || isUnhandled(error));
     if (!forgotten) return;
-    refuseOrWarn(links.rules.strict, "a step or wait was not awaited; await each of them", (problem) =>
-      branches.reject(`${problem} ('${String(forgotten.name)}': ${describe(forgotten.error)})`),
-    );
+    const { name, error } = forgotten;
+    throw branches.reject(`a step or wait was not awaited; await each of them ('${String(name)}': ${describe(error)})`);
   }
 
   /** Names a running step for which the caller has stopped waiting. It warns of a step that was never awaited. */
@@ -142,14 +139,14 @@ export class Awaits {
 
   /** The caller has returned without a wait that it had awaited, and which now makes the job wait. */
   #reportOpenWait(caller: Caller, hasCaught: boolean): void {
-    const { branches, links, isCurrent } = this.context;
+    const { branches, links } = this.context;
     const open = [...(this.#openWaits.get(caller) ?? [])].flatMap(([{ awaited }, wait]) => (awaited ? [wait] : []));
     const losers = open.filter(({ isRaced }) => isRaced);
     const loser = losers.find(({ isEndless }) => isEndless) ?? losers[0];
     const wait = loser ?? (hasCaught ? undefined : open[0]);
     // A rejection can end a pool early. A race of async functions looks like a `Promise.all` in which one has thrown.
     // A loser that ends by itself only delays the job.
-    if (loser?.isEndless && isCurrent && !hasCaught) {
+    if (loser?.isEndless && !hasCaught) {
       branches.reject(`the handler returned before the wait '${loser.name}', which has lost a race; ${RACE_ADVICE}`);
     } else if (wait) {
       links.warn(
@@ -196,9 +193,9 @@ export class Awaits {
 
   /** The loser could not be stopped, and a replay could have another winner. */
   #refuseRace(name: string): void {
-    const problem = "a step takes part in a race; put Promise.race, Promise.any or a timeout inside the step";
-    if (this.context.isCurrent) this.context.branches.reject(`${problem} '${name}'`);
-    else refuseOrWarn(false, problem);
+    this.context.branches.reject(
+      `a step takes part in a race; put Promise.race, Promise.any or a timeout inside the step '${name}'`,
+    );
   }
 
   #warnOfUnawaited(): void {

@@ -11,8 +11,7 @@ const NAMED_MAX = 10;
  * Call it when the job or a `round` completes. Also call it when the job waits after new steps, because the next attempt
  * would take the unreached steps for inner steps of those.
  */
-export async function warnOfUnreached({ records, links, isCurrent }: StepContext, round?: Scope): Promise<void> {
-  if (!isCurrent) return;
+export async function warnOfUnreached({ records, links }: StepContext, round?: Scope): Promise<void> {
   const steps = [...records.trail.leftBehind()]
     .filter(({ stored }) => !round || stored.loop === PREFIX.loop + round.round!.loop)
     .map(({ stored }) => nameInRound(stored))

@@ -12,7 +12,7 @@ import { UndecodablePayload, Unreadable } from "./endings.js";
 interface UnreadableRecord {
   reason: string;
   since: string;
-  /** Changes when the job advances. A worker of version 0.5.0 does that without clearing the record. */
+  /** Changes when the job advances. A worker that advances the job and then crashes has not cleared the record. */
   progress: string;
 }
 
@@ -41,7 +41,8 @@ export async function recordUnreadable(context: StepContext, thrown: Unreadable 
 export function unreadableWarning({ message }: Unreadable): string {
   return (
     `${cut(message)}; deploy code that can read it: give a new field a default, read a renamed field under its old ` +
-    "name too, or list a field that no job needs as retired"
+    "name too, or list a field that no job needs as retired; if extra fields are welcome, use a schema that keeps them, " +
+    "such as z.looseObject"
   );
 }
 

@@ -4,7 +4,6 @@ import type { Checkpoint } from "../base/messages.js";
 import { checkOptions } from "../base/option-checks.js";
 import { Wait } from "../base/outputs.js";
 import { Reject } from "../base/verdicts.js";
-import { warnOnce } from "../base/warnings.js";
 import { checkName } from "../client/node-checks.js";
 import { valueOf } from "../client/stored-checkpoints.js";
 import { misfitText, validate } from "../values/type-check.js";
@@ -88,7 +87,7 @@ export class Waits {
   /** Resolves when the handler may see the end of a wait, which this record has decided. */
   async #turn(wait: string, stored: Checkpoint | undefined, time = Date.parse(stored?.at ?? "")): Promise<void> {
     const { branches, places, records, turns } = this.context;
-    if (!stored || !turns) return;
+    if (!stored) return;
     const place = places.of(wait);
     await turns.ofWait(records.positionOf(stored), time || 0, place);
     // The handler's only call needs no place. After a halt, the stored steps may have been refused.
@@ -167,9 +166,7 @@ export class Waits {
     const refusal = (problem: string) => new Reject(`cannot decode the signal '${signal.name}': ${problem}`);
     if (options.schema) return validate(options.schema, value, "its value", refusal);
     if (typeof options.default === "boolean" && typeof value !== "boolean") {
-      const problem = `expected true or false, like the default, but got a value of the type ${typeof value}`;
-      if (this.context.links.rules.strict) throw refusal(problem);
-      warnOnce(`strict mode would refuse a signal: ${problem}; pass a schema to waitFor`);
+      throw refusal(`expected true or false, like the default, but got a value of the type ${typeof value}`);
     }
     return value;
   }

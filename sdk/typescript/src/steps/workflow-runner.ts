@@ -1,6 +1,6 @@
 import { checkReturned, ReturnedFailure } from "../base/returned-values.js";
 import type { StepContext } from "./attempt-state.js";
-import type { Thrown } from "./error-rules.js";
+import type { Thrown } from "./endings.js";
 import type { Steps } from "./step-methods.js";
 import { Workflow } from "./workflow.js";
 

@@ -3,7 +3,7 @@ import { ReturnedFailure } from "../base/returned-values.js";
 import { warnOnce } from "../base/warnings.js";
 import type { StepContext } from "./attempt-state.js";
 import { runOf } from "./checkpoint-names.js";
-import type { Thrown } from "./error-rules.js";
+import type { Thrown } from "./endings.js";
 import { Gathers } from "./joins.js";
 import { Loops } from "./loops.js";
 import { Effects } from "./run-or-replay.js";
@@ -20,10 +20,9 @@ import { Waits } from "./waits.js";
  * and a crash repeats only the steps that were running. Steps are matched by name and not by position, so they can run
  * concurrently, and a deploy can add one. `Turns` hands out concurrent outcomes in the order in which they were stored.
  *
- * An outcome is a value or a `Reject`. Any other error is not replayed, so with strictness 0.6, no step may follow from
+ * An outcome is a value or a `Reject`. Any other error is not replayed, so no step may follow from
  * it. For example, `reserve` is stored, `charge` times out, and the handler catches that and calls `invoice`. That call
- * is refused, and the next attempt replays `reserve` and runs `charge` again. `StepErrors` has this rule, and
- * `earlier-modes` has that of the earlier modes.
+ * is refused, and the next attempt replays `reserve` and runs `charge` again. `StepErrors` has this rule.
  *
  * A wait or a failure leaves the handler as an exception, which the handler could catch. The ending is therefore
  * recorded in `Branches` first, and `end` applies it after the running steps have ended.
@@ -52,7 +51,7 @@ export class Workflow {
         const holdBack = () => context.awaits.holdBack(outcome);
         const outcome: Promise<unknown> = context.branches.start(
           () => effects.once(name, work, options, holdBack),
-          () => context.errors.noteRefusal?.(name),
+          () => context.errors.noteRefusal(name),
         );
         return context.awaits.watchStep(name, outcome);
       },
@@ -84,12 +83,9 @@ export class Workflow {
 
   /** Call it inside the middleware, which then sees the error of a step that the handler did not await. */
   async handlerReturned(): Promise<void> {
-    const { branches, awaits, isCurrent } = this.context;
+    const { branches, awaits } = this.context;
     branches.triedToContinue = true;
-    if (this.#loops.running) return;
-    // The earlier modes only warn, so nothing waits for the check.
-    const checking = awaits.finish();
-    if (isCurrent) await checking;
+    if (!this.#loops.running) await awaits.finish();
   }
 
   /**
@@ -120,13 +116,9 @@ export class Workflow {
   }
 
   #wait(name: unknown, call: () => Promise<unknown>, isEndless = false): Promise<never> {
-    const { branches, awaits, errors } = this.context;
+    const { branches, awaits } = this.context;
     this.#warnIfRetried(String(name));
-    const outcome = branches.start(async () => {
-      const value = await call();
-      errors.tracker?.note("waited");
-      return value;
-    });
+    const outcome = branches.start(call);
     outcome.catch((error: unknown) => error instanceof Waiting && this.#suspended.add(String(name)));
     return awaits.watchWait(name, outcome, isEndless);
   }
@@ -144,8 +136,8 @@ export class Workflow {
 
   /** If that step was to request the signal, the job would wait in vain. */
   #warnIfLate(): void {
-    const { branches, item, isCurrent } = this.context;
-    if (!branches.halt || branches.failure || (isCurrent && branches.insideStep)) return;
+    const { branches, item } = this.context;
+    if (!branches.halt || branches.failure || branches.insideStep) return;
     warnOnce(
       `a handler of '${item.kind || item.queue}' called a step after its job began to wait, so the step does not run now; ` +
         "if the wait depends on that step, call it first, or move the timers and requests before it into steps",

@@ -138,7 +138,7 @@ export class Declaration {
   }
 }
 
-/** Version 0.4.0 declared schedules without a note. */
+/** A stored schedule without a note belongs to a task if it is named after the kind of its item. */
 function belongsToTask({ name, note, item }: Schedule): boolean {
   return note ? [DECLARED, PAUSED].includes(note) : item?.kind === name;
 }

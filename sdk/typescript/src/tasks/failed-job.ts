@@ -68,8 +68,11 @@ export interface FailedWithSignals<P = unknown> extends Failed<P> {
 
 /** Options of a failure handler. */
 export interface FailureOptions {
-  /** Set it if the handler undoes steps. A failed job can then be restarted, but not resumed. */
-  final?: boolean;
+  /**
+   * True if the handler undoes steps, such as by a refund. A redrive can then only restart the job. False if it undoes
+   * nothing, as with an alert. A redrive then resumes the job after its stored steps.
+   */
+  final: boolean;
 }
 
 /** A payload that is not JSON may be why the job has failed, so the handler still runs. */
@@ -100,7 +103,7 @@ export async function readFailed<P>(
     error,
     get payload() {
       if (payload.status === "fulfilled") return payload.value;
-      if (steps instanceof Map && steps.size > 0 && link.context().isCurrent) {
+      if (steps instanceof Map && steps.size > 0) {
         throw link.context().values.unreadable("the payload", misfitText(payload.reason));
       }
       throw new Reject(`cannot decode the payload: ${describe(payload.reason)}`, { cause: payload.reason });

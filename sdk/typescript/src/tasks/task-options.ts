@@ -1,7 +1,7 @@
 import { checkedMs, TIMER_MS_MAX } from "../base/durations.js";
 import { checkOptions, type OptionNames } from "../base/option-checks.js";
 import { returnedError, ReturnedFailure } from "../base/returned-values.js";
-import { checkRules } from "../base/strictness.js";
+import { checkRules } from "../base/step-rules.js";
 import { describe } from "../base/verdicts.js";
 import { warnOnce } from "../base/warnings.js";
 import type { QueueOptions } from "../client/queues.js";
@@ -10,7 +10,11 @@ import type { StandardSchema } from "../values/type-check.js";
 
 /** The settings of a task. Its schemas see values as JSON delivers them, so a `Date` is a string. */
 export interface TaskOptions<P = unknown, R = unknown, PO = P, RO = R> {
-  /** Checks the payload in the producer and in the worker. A job that does not fit is rejected, or given back if it has steps. */
+  /**
+   * Checks the payload in the producer and in the worker. A job that does not fit is rejected, or given back if it has steps.
+   * A job is also given back if the schema would drop one of its fields. If extra fields are welcome, use a schema that keeps
+   * them, such as `z.looseObject`.
+   */
   payload?: StandardSchema<P, PO>;
   /** The arguments that the task no longer has, and that are ignored. `lines.discount` names a nested field. */
   retired?: readonly string[];

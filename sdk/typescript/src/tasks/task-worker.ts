@@ -1,7 +1,6 @@
 import { setTimeout as sleep } from "node:timers/promises";
 import { QueratorError } from "../base/errors.js";
 import type { Client } from "../client/client.js";
-import { UNKNOWN_KIND_DELAY_MS } from "../steps/endings.js";
 import { backoffMs } from "../transport/connection.js";
 import type { WorkerOptions } from "../worker/options.js";
 import { INTERNALS, Worker } from "../worker/worker.js";
@@ -20,8 +19,8 @@ export class TaskWorker extends Worker {
     if (!handlers?.[0] || !handlers.every((each) => each?.tasks)) {
       throw new TypeError("a TaskWorker needs an array of handlers, such as [invoice.handler(makeInvoice)]");
     }
-    const { client = handlers[0].tasks.client, unknownKindDelayMs = UNKNOWN_KIND_DELAY_MS } = options;
-    super([...new Set(handlers.map(({ tasks }) => tasks.queue))], { ...options, client, unknownKindDelayMs });
+    const { client = handlers[0].tasks.client } = options;
+    super([...new Set(handlers.map(({ tasks }) => tasks.queue))], { ...options, client });
     this.#handlers = [...handlers];
     for (const handler of handlers) this.handle(handler.kind, handler, { queue: handler.tasks.queue });
     this[INTERNALS].failureHandlers = handlers.flatMap(({ tasks: { queue }, registration: entry }) =>

@@ -29,6 +29,10 @@ type Returned<R> = R | (Done & { readonly result: R }) | Split;
 
 const JOB_OPTIONS = Object.fromEntries(Object.entries(ITEM_OPTIONS).filter(([name]) => name !== "kind"));
 const ENQUEUE_OPTIONS = { ...JOB_OPTIONS, idempotencyKey: true } as const;
+const NEEDS_FINAL =
+  "a failure handler needs final: pass { final: true } if it undoes steps, such as by a refund, so that a redrive can " +
+  "only restart the job; pass { final: false } if it undoes nothing, as with an alert, so that a redrive resumes the job " +
+  "after its stored steps";
 
 /** A task with its code, for a `TaskWorker`. `Task.handler` and `Task.onFailure` make one. */
 export interface TaskHandler extends Route {
@@ -59,11 +63,7 @@ export class Task<P, R = unknown, PO = Stored<P>, RO = Stored<R>> {
     this.kind = kind;
     this.#tasks = tasks;
     this.#options = options;
-    this.#check = new PayloadCheck(
-      kind,
-      { schema: options.payload || undefined, retired: options.retired },
-      tasks.strict,
-    );
+    this.#check = new PayloadCheck(kind, { schema: options.payload || undefined, retired: options.retired });
     this.#result = options.result && new Shape({ schema: options.result }, `the result of '${kind}'`);
     registerTask(this.queue, kind, { tasks, schema: options.result });
   }
@@ -88,11 +88,7 @@ export class Task<P, R = unknown, PO = Stored<P>, RO = Stored<R>> {
 
   /** The handle of a job that was added earlier, or that is still in the outbox. */
   job(ref: JobRef): Job<RO> {
-    return new Job(
-      this.#tasks.client,
-      { queue: this.queue, kind: this.kind, ref, strict: this.#tasks.strict },
-      this.#options.result,
-    );
+    return new Job(this.#tasks.client, { queue: this.queue, kind: this.kind, ref }, this.#options.result);
   }
 
   /** Returns a follow-up or a part. If the schema is asynchronous, only the worker checks the payload. */
@@ -100,14 +96,10 @@ export class Task<P, R = unknown, PO = Stored<P>, RO = Stored<R>> {
     return { ...this.#checkedItem(payload, options), queue: this.queue };
   }
 
-  /**
-   * Returns a row for the outbox, with the checks of `item`. `strict` is true by default. To get the result, pass an
-   * `alias` here and to `job`.
-   */
-  outboxRow(payload: P, options: JobOptions & { strict?: boolean } = {}): OutboxRow {
-    const { strict = true, ...others } = options;
-    const { payload: checked, ...item } = this.#checkedItem(payload, others);
-    return outboxRow(this.queue, checked, { ...item, strict });
+  /** Returns a row for the outbox, with the checks of `item`. To get the result, pass an `alias` here and to `job`. */
+  outboxRow(payload: P, options: JobOptions = {}): OutboxRow {
+    const { payload: checked, ...item } = this.#checkedItem(payload, options);
+    return outboxRow(this.queue, checked, item);
   }
 
   /** Attaches the code. What `work` returns is the job's result. */
@@ -139,14 +131,11 @@ export class Task<P, R = unknown, PO = Stored<P>, RO = Stored<R>> {
    * when it starts, and rejects if it cannot. The queue needs `keepMs`. It adds one job of the kind `KIND.on_failure` for
    * each failure. `item` is that job, which has the queue's retries and steps of its own.
    */
-  onFailure(
-    work: (failed: FailedWithSignals<PO>, item: JobItem) => unknown,
-    options: FailureOptions = {},
-  ): TaskHandler {
+  onFailure(work: (failed: FailedWithSignals<PO>, item: JobItem) => unknown, options: FailureOptions): TaskHandler {
     checkHandler(work);
-    checkOptions("the options of onFailure", options, { final: true });
-    const { final = false } = options;
-    if (typeof final !== "boolean") throw new TypeError(`final must be true or false, not ${typeof final}`);
+    checkOptions("the options of onFailure", options ?? {}, { final: true });
+    const final = options?.final;
+    if (typeof final !== "boolean") throw new TypeError(NEEDS_FINAL);
     const check = (payload: unknown) => this.#check.validate(payload);
     const run = async (item: Item) => work(await readFailed(item, check), item as JobItem);
     this.#tasks.kindsWithFailureHandler.add(this.kind);
@@ -164,7 +153,7 @@ export class Task<P, R = unknown, PO = Stored<P>, RO = Stored<R>> {
 
   #routeSettings() {
     const tasks = this.#tasks;
-    return { tasks, strict: tasks.strict, queueOptions: tasks.settings, failureBody: this.#options.failureBody };
+    return { tasks, queueOptions: tasks.settings, failureBody: this.#options.failureBody };
   }
 
   async #add(items: NewItem[], given: P[], options: ProduceOptions): Promise<Job<RO>[]> {
@@ -180,7 +169,7 @@ export class Task<P, R = unknown, PO = Stored<P>, RO = Stored<R>> {
     checkReturned(returned);
     if (returned instanceof Split) return returned;
     const done = returned instanceof Done ? returned : new Done(returned);
-    if (this.#result) await checkResult(done.result, this.#result, this.#tasks.strict);
+    if (this.#result) await checkResult(done.result, this.#result);
     return returned === undefined ? undefined : done;
   }
 
@@ -209,18 +198,14 @@ export class Task<P, R = unknown, PO = Stored<P>, RO = Stored<R>> {
     });
     if (!options.uniqueKey && options.unique === undefined && !options.replace) return item;
     const uniqueKey = options.uniqueKey ? `${kind}:${options.uniqueKey}` : kind;
-    return { ...item, uniqueKey, ...(this.#tasks.strict && { protectStarted: options.protectStarted ?? true }) };
+    return { ...item, uniqueKey, protectStarted: options.protectStarted ?? true };
   }
 
   /** For a duplicate, a node returns the current id of the existing job, which changes with that job's next retry. */
   async #existing(id: string): Promise<Job<RO>> {
-    const { client, queue, strict } = this.#tasks;
+    const { client, queue } = this.#tasks;
     // The job is stored, so a lookup that fails must not fail the enqueue.
     const status = await client.status(queue, id).catch(() => undefined);
-    return new Job(
-      client,
-      { queue, kind: this.kind, ref: status?.id || id, duplicate: true, strict },
-      this.#options.result,
-    );
+    return new Job(client, { queue, kind: this.kind, ref: status?.id || id, duplicate: true }, this.#options.result);
   }
 }

@@ -1,6 +1,5 @@
 import { QueratorError } from "../base/errors.js";
 import { checkOptions } from "../base/option-checks.js";
-import { checkRules, type Strictness } from "../base/strictness.js";
 import { Client, type ProduceOptions } from "../client/client.js";
 import type { NewItem, Produced } from "../client/items.js";
 import { checkQueueName } from "../client/node-checks.js";
@@ -14,8 +13,6 @@ export class Tasks {
   readonly queue: string;
   /** @internal */
   readonly settings: QueueOptions;
-  /** @internal */
-  readonly strict: Strictness;
   /** @internal Another worker may have the handlers of these tasks. */
   readonly periodicKinds = new Set<string>();
   /** @internal The tasks whose `onFailure` this program has called. */
@@ -28,17 +25,11 @@ export class Tasks {
   /**
    * A `TaskWorker` applies the settings when it starts. A producer uses them only to create a missing queue, so a
    * publisher sets `topic`. Results, aliases and checkpoints need `keepMs`.
-   *
-   * With `strict: "0.6"`, a step's error ends the attempt, a value that would not arrive as it was sent is refused, and a
-   * worker gives back a job that its schemas cannot read. Unique jobs of strict tasks also have `protectStarted`, so that a
-   * duplicate never displaces a workflow that has begun.
    */
-  constructor(queue: string, options: QueueOptions & { client?: Client; strict?: Strictness } = {}) {
+  constructor(queue: string, options: QueueOptions & { client?: Client } = {}) {
     checkQueueName(queue);
-    checkOptions("the options of Tasks", options, { ...QUEUE_OPTIONS, client: true, strict: true });
-    const { client, strict = false, ...settings } = options;
-    checkRules({ strict });
-    this.strict = strict;
+    checkOptions("the options of Tasks", options, { ...QUEUE_OPTIONS, client: true });
+    const { client, ...settings } = options;
     this.queue = queue;
     this.settings = settings;
     this.#client = client;

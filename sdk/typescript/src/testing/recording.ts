@@ -43,15 +43,11 @@ export class Recording {
   #ofAttempt: RecordedCall[] = [];
   #finished = 0;
 
-  /** Whether every replay gets concurrent outcomes in the same order, as with strictness 0.6. */
-  keepsOrder = false;
-
   /** `initial` has the job's steps from before the recording began. */
   constructor(readonly initial: Checkpoint[]) {}
 
   /** Replaces the item's methods with ones that record. Calls inside a step count as a part of that step. */
-  observe({ item, context: { branches, records, isCurrent } }: Attempt): void {
-    this.keepsOrder = isCurrent;
+  observe({ item, context: { branches, records } }: Attempt): void {
     const names = new CallNames();
     this.#ofAttempt = [];
     for (const method of RECORDED) {
@@ -127,7 +123,7 @@ export class Recording {
   }
 
   #finish(call: RecordedCall, outcome: RecordedCall["outcome"]): void {
-    if (this.keepsOrder || call.order === undefined) call.order = this.#finished++;
+    call.order = this.#finished++;
     call.outcome ??= outcome;
   }
 }

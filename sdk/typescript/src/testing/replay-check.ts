@@ -28,19 +28,14 @@ export async function compare(
   call: MakeCall,
   undoneRuns: number,
 ): Promise<void> {
-  // In the earlier modes, a race is a mistake even if the same step happened to win it in every attempt.
-  for (const reversed of recording.keepsOrder ? [false] : [false, true]) {
-    const run = new StraightRun(recording, call, reversed);
-    const difference = await run.difference(
-      router.dispatch(renewItem({ ...item, ...run.methods(runOf(item.origin, undoneRuns)) }, leased), leased),
-    );
-    if (!difference) continue;
-    const order = reversed ? " and its concurrent steps finish in another order" : "";
-    throw new Error(
-      `a replay differs in the job ${item.origin} of '${item.queue}': ` +
-        `if the handler runs straight through${order}, it ${difference}. ${ADVICE}`,
-    );
-  }
+  const run = new StraightRun(recording, call);
+  const difference = await run.difference(
+    router.dispatch(renewItem({ ...item, ...run.methods(runOf(item.origin, undoneRuns)) }, leased), leased),
+  );
+  if (!difference) return;
+  throw new Error(
+    `a replay differs in the job ${item.origin} of '${item.queue}': if the handler runs straight through, it ${difference}. ${ADVICE}`,
+  );
 }
 
 interface Pending {
@@ -61,7 +56,6 @@ class StraightRun {
   constructor(
     private readonly recording: Recording,
     private readonly call: MakeCall,
-    private readonly reversed: boolean,
   ) {
     this.#saved = new Map(recording.initial.map((stored) => [stored.name, stored]));
   }
@@ -113,7 +107,7 @@ class StraightRun {
   /** Returns false if no pending call has an outcome yet. */
   #resumeNext(): boolean {
     const ready = this.#pending.filter(({ recorded }) => recorded?.outcome);
-    const next = ready.sort((one, other) => one.recorded!.order! - other.recorded!.order!).at(this.reversed ? -1 : 0);
+    const [next] = ready.sort((one, other) => one.recorded!.order! - other.recorded!.order!);
     if (!next) return false;
     this.#pending.splice(this.#pending.indexOf(next), 1);
     next.resume();

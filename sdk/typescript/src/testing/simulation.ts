@@ -179,8 +179,7 @@ export class FakeRunner {
 
   #crashesAfter(job: FakeJob, { name = "", value, round }: QueueCheckpointRequest): boolean {
     // The attempt fails after these writes anyway, and a crash would hide its error.
-    const endsAttempt =
-      name === UNREADABLE || name.includes(PREFIX.attempts) || (name.includes(PREFIX.failed) && value === "null");
+    const endsAttempt = name === UNREADABLE || name.includes(PREFIX.attempts);
     const isNote = name === UNREACHED || name === ACCEPTED;
     if (endsAttempt || isNote || !(this.options.crashAfterSteps || this.options.compareReplays)) return false;
     const key = `${job.id} ${round} ${name}`;

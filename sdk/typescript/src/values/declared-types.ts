@@ -1,6 +1,4 @@
 import { isPlainObject, pathText } from "../base/objects.js";
-import { attempt } from "../base/verdicts.js";
-import { warnOnce } from "../base/warnings.js";
 import { coercedNull, firstUnrestored, problemText, type Change } from "./loss-check.js";
 import { andThen, validate, type StandardSchema } from "./type-check.js";
 import { hasEffect, missingFields, unreadFields } from "./unknown-fields.js";
@@ -100,16 +98,6 @@ export class Shape<T = unknown> {
     const keys = path.filter((key) => typeof key === "string");
     return this.#retired.some((field) => field.every((key, index) => key === keys[index]));
   }
-}
-
-/** For the earlier modes, which must not run a schema more often than before. A schema may also have renamed the field. */
-export function warnOfDroppedField(what: string, input: unknown, output: unknown): void {
-  const [field] = attempt(() => missingFields(input, output)) ?? [];
-  if (!field) return;
-  warnOnce(
-    `the schema of ${what} leaves out ${field}, which strict: "0.6" refuses unless the schema reads it; ` +
-      "remove it, or add it to the schema",
-  );
 }
 
 export function unknownText(names: string[]): string {

@@ -2,7 +2,6 @@
 import { types } from "node:util";
 import { writeJson } from "../base/json.js";
 import { chainOf, isObject, pathText, valueAt, type Fields, type Path } from "../base/objects.js";
-import type { Strictness } from "../base/strictness.js";
 import { attempt } from "../base/verdicts.js";
 
 /** A value that is nested more deeply probably contains itself. */
@@ -58,9 +57,9 @@ export function writeKnown(
   return changes.length === 0 ? JSON.stringify(value) : writeJson(value, rule, convert);
 }
 
-/** With 0.6, refuses the parts that no schema could restore, because JSON does not hold their contents. */
-export function checkWritable(changes: Change[], strict: Strictness | undefined): void {
-  const lost = strict === "0.6" && changes.find(({ value }) => !isWritable(value));
+/** Refuses the parts that no schema could restore, because JSON does not hold their contents. */
+export function checkWritable(changes: Change[]): void {
+  const lost = changes.find(({ value }) => !isWritable(value));
   if (lost) throw new TypeError(problemText(pathText(lost.path), lost.why, CONVERT));
 }
 

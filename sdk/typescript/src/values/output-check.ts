@@ -2,20 +2,17 @@
 import { types } from "node:util";
 import { Done, type Split } from "../base/outputs.js";
 import { readValue } from "../base/parts.js";
-import { refuseOrWarn, type Strictness } from "../base/strictness.js";
 import { attempt, describe, Reject } from "../base/verdicts.js";
-import { warnOfDroppedField, type Shape } from "./declared-types.js";
-import { changesIn, checkWritable, firstChange, firstUnrestored } from "./loss-check.js";
+import type { Shape } from "./declared-types.js";
+import { changesIn, checkWritable, firstChange } from "./loss-check.js";
 import { writeValue } from "./stored-values.js";
 
 /** Checks the memo, the follow-ups and the parts, and with `hasPlainResult` also the result. */
-export function checkPlainValues(output: Done | Split, hasPlainResult: boolean, strict: Strictness | undefined): void {
-  const check = (what: string, value: unknown) =>
-    refuseOrWarn(
-      strict,
-      attempt(() => firstChange(value)),
-      (problem) => unstorable(what, problem),
-    );
+export function checkPlainValues(output: Done | Split, hasPlainResult: boolean): void {
+  const check = (what: string, value: unknown) => {
+    const problem = attempt(() => firstChange(value));
+    if (problem) throw unstorable(what, problem);
+  };
   if (!(output instanceof Done)) check("the memo", output.memo);
   else if (hasPlainResult) check("the result", output.result);
   for (const item of output instanceof Done ? output.followUps : output.parts) {
@@ -25,23 +22,12 @@ export function checkPlainValues(output: Done | Split, hasPlainResult: boolean, 
 }
 
 /** Checks the result of a task that has a schema for it. */
-export async function checkResult(result: unknown, shape: Shape, strict: Strictness): Promise<void> {
-  if (strict !== "0.6") {
-    // A result that cannot be stored is dropped or rejected later.
-    const written = attempt(() => ({ text: writeValue("result", result) }));
-    if (!written) return;
-    const input = readValue(written.text);
-    const output = await shape.validate(input);
-    warnOfDroppedField("a result", input, output);
-    return refuseOrWarn(
-      strict,
-      attempt(() => firstUnrestored(changesIn(result ?? null), output)),
-    );
-  }
+export async function checkResult(result: unknown, shape: Shape): Promise<void> {
   try {
     const changes = changesIn(result ?? null);
-    checkWritable(changes, strict);
-    refuseOrWarn(strict, await shape.problemOf(readValue(writeValue("result", result)), changes));
+    checkWritable(changes);
+    const problem = await shape.problemOf(readValue(writeValue("result", result)), changes);
+    if (problem) throw new TypeError(problem);
   } catch (error) {
     throw unstorable("the result", describe(error));
   }

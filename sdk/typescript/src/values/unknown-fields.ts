@@ -98,7 +98,7 @@ function visitMissing(
   }
 }
 
-export function nameOf(outer: string, holder: Fields, key: string): string {
+function nameOf(outer: string, holder: Fields, key: string): string {
   if (Array.isArray(holder)) return `${outer}[]`;
   return outer ? `${outer}.${key}` : key;
 }

@@ -1,13 +1,13 @@
-import { maskFor, type Mask } from "../base/credentials.js";
 import { runAsCurrent, type CurrentJob } from "../base/current-job.js";
 import { QueratorError } from "../base/errors.js";
 import type { FailedJob, QueueLeaseItem, QueuePartsResponse } from "../base/messages.js";
 import { Done, Split } from "../base/outputs.js";
+import { cut } from "../base/step-failure.js";
 import { attempt, describe, verdictOf, withHold, type Verdict } from "../base/verdicts.js";
 import { warnOnce } from "../base/warnings.js";
 import type { MakeCall } from "../client/queue-declaration.js";
 import { StepContext, type StepLinks } from "../steps/attempt-state.js";
-import { UndecodablePayload, UnknownArguments, Unreadable } from "../steps/endings.js";
+import { UndecodablePayload, Unreadable } from "../steps/endings.js";
 import { readItem, type JobItem } from "../steps/item.js";
 import { QueueSettings, type QueueCache } from "../steps/queue-settings.js";
 import { limited } from "../steps/retries.js";
@@ -16,6 +16,9 @@ import { StepRunner } from "../steps/workflow-runner.js";
 import { checkPlainValues } from "../values/output-check.js";
 import { writeValue } from "../values/stored-values.js";
 import type { Router } from "./handlers.js";
+
+/** Leaves room for the advice within what a node keeps of an error. */
+const ADVISED_BYTES_MAX = 1500;
 
 /** The item of a failure handler's job has a `FailureLink` under this key. */
 export const FAILURE = Symbol("failure");
@@ -97,10 +100,6 @@ export class Attempt implements CurrentJob {
     return this.#steps.workflow.context;
   }
 
-  get mask(): Mask {
-    return maskFor(this.router.rulesOf(this.router.find(this.item)).strict);
-  }
-
   /** Resolves to what the handler has returned, or to the `Split` with which the job waits. */
   async run(): Promise<unknown> {
     // Middleware sees a wait as a normal return, and so does not roll back what the stored steps have done.
@@ -114,26 +113,19 @@ export class Attempt implements CurrentJob {
     if (this.#steps.context) await clearUnreadable(this.#steps.context.records);
     if (!(returned instanceof Done || returned instanceof Split)) return returned;
     const [route, isReadable] = [this.router.find(this.item), this.#keeps || this.item.part !== undefined];
-    checkPlainValues(returned, isReadable && !route?.checksResult, this.router.rulesOf(route).strict);
+    checkPlainValues(returned, isReadable && !route?.checksResult);
     return returned instanceof Done && !isReadable ? this.#withoutUnstorableResult(returned) : returned;
   }
 
   /** Records whether this worker could read the job, and throws what ends the attempt. */
   async #fail(thrown: unknown): Promise<never> {
-    if (!attempt(() => this.#mayBeUnreadable(thrown))) {
+    if (!attempt(() => thrown instanceof Unreadable || thrown instanceof UndecodablePayload)) {
       if (this.#steps.context) await clearUnreadable(this.#steps.context.records);
       throw thrown;
     }
     const ending = await recordUnreadable(this.context, thrown as Unreadable | UndecodablePayload);
     this.isUnreadable = ending instanceof Unreadable;
     throw ending;
-  }
-
-  #mayBeUnreadable(thrown: unknown): boolean {
-    const blamesPayload = thrown instanceof UndecodablePayload || thrown instanceof UnknownArguments;
-    return blamesPayload
-      ? this.router.rulesOf(this.router.find(this.item)).strict === "0.6"
-      : thrown instanceof Unreadable;
   }
 
   /** Finished work must not fail because of a result that nobody can read. */
@@ -163,7 +155,9 @@ export class Attempt implements CurrentJob {
 
   /** Applies the task's own rules for retries. */
   verdictOf(thrown: unknown): Verdict {
-    const verdict = withHold(verdictOf(thrown, this.mask), this.#steps.context?.holdMs ?? 0);
+    const verdict = withHold(verdictOf(thrown), this.#steps.context?.holdMs ?? 0);
+    const advice = this.#steps.context?.errors.advice;
+    if (advice && verdict.error !== undefined) verdict.error = `${cut(verdict.error, ADVISED_BYTES_MAX)}; ${advice}`;
     const route = this.router.find(this.item);
     // A failed write, or an error of a step with attempts of its own, is always retried.
     if ("cause" in verdict && !this.#steps.hasHaltedWith(thrown) && route?.retries?.(thrown) === false)

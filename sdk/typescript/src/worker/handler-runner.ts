@@ -3,8 +3,7 @@ import { verdictOfReturn } from "../base/outputs.js";
 import { observe } from "../base/telemetry.js";
 import type { Carrier } from "../base/trace-context.js";
 import { withStackTrace, type Verdict } from "../base/verdicts.js";
-import { UnknownArguments } from "../steps/endings.js";
-import { Cancelled, type CancelReason, type Item } from "../steps/item.js";
+import { Cancelled, type CancelReason } from "../steps/item.js";
 import type { QueueCache } from "../steps/queue-settings.js";
 import { Attempt } from "./attempt.js";
 import type { Router } from "./handlers.js";
@@ -16,7 +15,7 @@ export interface ExecutionSettings {
   url: string;
   trace?: "parent" | "link";
   maxRuntimeMs?: number;
-  unknownKindDelayMs?: number;
+  unknownKindDelayMs: number;
   stackTraces: boolean;
 }
 
@@ -62,10 +61,6 @@ export class LocalExecutor implements Executor {
     private readonly links: WorkerLinks,
   ) {}
 
-  givesBack(item: Pick<Item, "queue" | "kind">): boolean {
-    return this.settings.unknownKindDelayMs !== undefined && !this.router.find(item);
-  }
-
   execute(start: Start): Execution {
     const cancel = new AbortController();
     const attempt = new Attempt(this.router, start, {
@@ -89,18 +84,19 @@ export class LocalExecutor implements Executor {
   async #run(start: Start, attempt: Attempt): Promise<Ending> {
     const { item } = attempt;
     const { settings } = this;
-    if (this.givesBack(item)) {
+    const route = this.router.find(item);
+    if (!route) {
       const values = { ...aboutJob(start), kind: item.kind };
       this.links.warn(UNKNOWN_KIND, values);
       return { result: { verdict: { action: "release", delayMs: settings.unknownKindDelayMs } } };
     }
-    this.links.started(start.key, this.router.find(item)?.limits?.maxRuntimeMs ?? settings.maxRuntimeMs);
+    this.links.started(start.key, route.limits?.maxRuntimeMs ?? settings.maxRuntimeMs);
     const parent = settings.trace === "link" ? {} : item.headers;
     let trace: Carrier = {};
     try {
       const returned = await observe(
         settings.url,
-        { queue: item.queue, type: "process", parent, links: [item.headers], item, mask: attempt.mask },
+        { queue: item.queue, type: "process", parent, links: [item.headers], item },
         (own) => {
           trace = own;
           return attempt.run();
@@ -109,21 +105,14 @@ export class LocalExecutor implements Executor {
       const { action, delayMs, error, output } = verdictOfReturn(returned);
       return { result: { verdict: { action, delayMs, error }, output: output && writeOutput(output, trace) }, trace };
     } catch (thrown) {
-      return { ...this.#endingOf(thrown, start, attempt), trace };
+      return { ...this.#endingOf(thrown, attempt), trace };
     }
   }
 
-  #endingOf(thrown: unknown, start: Start, attempt: Attempt): Ending {
+  #endingOf(thrown: unknown, attempt: Attempt): Ending {
     const verdict = attempt.verdictOf(thrown);
-    const { action, delayMs } = verdict;
-    const delay = { delayMs: this.settings.unknownKindDelayMs ?? delayMs };
-    if (attempt.isUnreadable) return { result: { verdict: { action, ...delay } } };
-    if (action === "release" && thrown instanceof UnknownArguments) {
-      const values = { ...aboutJob(start), arguments: thrown.names, ...delay };
-      this.links.warn("the task does not know these arguments; the job is given back", values);
-      return { result: { verdict: { action, ...delay } } };
-    }
-    return endingOf(verdict, thrown, this.settings);
+    if (!attempt.isUnreadable) return endingOf(verdict, thrown, this.settings);
+    return { result: { verdict: { action: verdict.action, delayMs: this.settings.unknownKindDelayMs } } };
   }
 }
 

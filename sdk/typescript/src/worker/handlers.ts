@@ -1,13 +1,13 @@
 import type { QueueLeaseItem } from "../base/messages.js";
 import { Done, Split } from "../base/outputs.js";
 import { checkReturned } from "../base/returned-values.js";
-import { checkRules, type StepRules, type Strictness } from "../base/strictness.js";
-import { attempt, describe, GiveBack, RetryLater } from "../base/verdicts.js";
+import { checkRules, type StepRules } from "../base/step-rules.js";
+import { describe, GiveBack, RetryLater } from "../base/verdicts.js";
 import type { QueueOptions } from "../client/queues.js";
-import { UndecodablePayload, UnknownArguments } from "../steps/endings.js";
+import { UndecodablePayload, UNKNOWN_KIND_DELAY_MS, UnknownArguments } from "../steps/endings.js";
 import { renewItem, type Item, type JobItem } from "../steps/item.js";
 import type { Limits, RouteInfo } from "../steps/retries.js";
-import { Shape, warnOfDroppedField } from "../values/declared-types.js";
+import { Shape } from "../values/declared-types.js";
 import { decode, readings } from "../values/payloads.js";
 import { andThen, orElse } from "../values/type-check.js";
 
@@ -29,8 +29,6 @@ export class Route {
   declare readonly limits?: Limits;
   /** @internal Whether an error is worth another attempt. */
   declare readonly retries?: (thrown: unknown) => boolean;
-  /** @internal Set for a task. */
-  declare readonly strict?: Strictness;
   /** @internal */
   declare readonly failureBody?: boolean;
   /** @internal What the task's `Tasks` declares. */
@@ -55,7 +53,7 @@ export function checkHandler(handler: unknown): void {
 }
 
 /**
- * One handler, or one for each kind, with `"*"` for all others. An item without a handler is retried, since a newer
+ * One handler, or one for each kind, with `"*"` for all others. An item without a handler is given back, since a newer
  * worker may know its kind.
  */
 // eslint-disable-next-line @typescript-eslint/no-explicit-any -- each kind has a payload type of its own
@@ -72,8 +70,9 @@ export type JobHandlers<T = unknown> = JobHandler<T> | Route | Readonly<Record<s
 export type Middleware = (item: Item, next: () => Promise<unknown>) => Promise<unknown>;
 
 /**
- * Checks each payload before the handler gets it. An item that does not fit is rejected. A worker with `strict: "0.6"`
- * gives it back instead if it has steps, and also gives back an item with a field that the schema would drop.
+ * Checks each payload before the handler gets it. An item that does not fit is rejected, or given back if it has steps. An
+ * item is also given back if the schema would drop one of its fields. If extra fields are welcome, use a schema that keeps them,
+ * such as `z.looseObject`.
  */
 export function withSchema<T>(schema: Schema<T>, handler: JobHandler<T>): Route {
   const { decode, shape } = schemaRoute(schema, handler as Handler<T>);
@@ -129,9 +128,6 @@ export class Router {
 
   add(kind: string, handler: JobHandler<never> | Route, queue?: string): void {
     if (typeof kind !== "string") throw new TypeError(`a kind must be a string, or "*" for all other kinds`);
-    if (this.#rules.strict === "0.6" && handler instanceof Route && (handler.strict ?? "0.6") !== "0.6") {
-      throw new TypeError('a task has the strictness of its Tasks, so pass strict: "0.6" to new Tasks');
-    }
     const byKind = this.#routes.get(queue) ?? new Map<string, Route>();
     if (byKind.has(kind)) throw new TypeError(`the kind ${JSON.stringify(kind)} already has a handler`);
     this.#routes.set(
@@ -142,12 +138,7 @@ export class Router {
 
   describe(): RouteInfo[] {
     return [...this.#routes].flatMap(([queue, byKind]) =>
-      Array.from(byKind, ([kind, route]) => ({
-        queue,
-        kind,
-        limits: route.limits,
-        strict: this.rulesOf(route).strict,
-      })),
+      Array.from(byKind, ([kind, route]) => ({ queue, kind, limits: route.limits })),
     );
   }
 
@@ -174,7 +165,7 @@ export class Router {
     supervise = (handler: () => unknown) => handler(),
   ): Promise<unknown> {
     const route = this.find(raw);
-    if (!route) throw this.noHandler(raw);
+    if (!route) throw new GiveBack(UNKNOWN_KIND_DELAY_MS);
     await this.readPayload(raw, route);
     const item = raw as Item<never>;
     let decoded = raw.payload;
@@ -206,10 +197,7 @@ export class Router {
     const decoded = orElse(() => nativePromise(route.decode(item)), refuseUndecodable);
     return andThen(decoded, (payload) => {
       (item as { payload: unknown }).payload = payload;
-      if (!route.shape) return;
-      if (this.#rules.strict === "0.6") return andThen(route.shape.unknownFields(decode(item), payload), refuseUnknown);
-      const stored = attempt(() => decode(item));
-      warnOfDroppedField("a payload", stored, payload);
+      if (route.shape) return andThen(route.shape.unknownFields(decode(item), payload), refuseUnknown);
     });
   }
 
@@ -220,14 +208,8 @@ export class Router {
 
   /** A task's own settings come before the worker's. */
   rulesOf(route: Route | undefined): StepRules {
-    const { strict, failureBody, inTransaction } = this.#rules;
-    return { strict: route?.strict ?? strict, failureBody: route?.failureBody ?? failureBody, inTransaction };
-  }
-
-  noHandler({ queue, kind }: Item): Error {
-    const [own, shared] = [this.#routes.get(queue), this.#routes.get(undefined)];
-    const kinds = [...(own?.keys() ?? []), ...(shared?.keys() ?? [])].join(", ") || "none for this queue";
-    return new Error(`no handler for the kind ${JSON.stringify(kind)}; this worker has ${kinds}`);
+    const { failureBody, inTransaction } = this.#rules;
+    return { failureBody: route?.failureBody ?? failureBody, inTransaction };
   }
 }
 

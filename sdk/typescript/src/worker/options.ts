@@ -3,9 +3,10 @@ import { isMainThread } from "node:worker_threads";
 import { checkedMs, TIMER_MS_MAX } from "../base/durations.js";
 import type { Logger } from "../base/log.js";
 import { checkOptions, type OptionNames } from "../base/option-checks.js";
-import { STEP_RULES, type StepRules } from "../base/strictness.js";
+import { STEP_RULES, type StepRules } from "../base/step-rules.js";
 import { ITEMS_MAX } from "../client/batching.js";
 import { Client } from "../client/client.js";
+import { UNKNOWN_KIND_DELAY_MS } from "../steps/endings.js";
 import type { ExecutionSettings } from "./handler-runner.js";
 import type { Middleware } from "./handlers.js";
 import { Health } from "./health/state.js";
@@ -50,8 +51,8 @@ export interface WorkerOptions extends StepRules {
   /** Serves `/health/live` and `/health/ready` on this port of all interfaces, or on `"HOST:PORT"`. */
   health?: number | string;
   /**
-   * An item whose kind has no handler is released for so long, and uses no attempt, so it survives a rolling deploy. By
-   * default, such an item fails its attempt. The default of a `TaskWorker` is 30,000.
+   * An item whose kind has no handler, or that this code cannot read, is released for so long. It uses no attempt, and so
+   * survives a rolling deploy. Default: 30,000.
    */
   unknownKindDelayMs?: number;
   /** The outermost comes first. With `processes`, that module must export the middleware. */
@@ -136,6 +137,6 @@ export function planOf(queues: readonly string[], options: WorkerOptions): Plan 
 }
 
 export function executionSettingsOf({ settings }: Plan, options: WorkerOptions): ExecutionSettings {
-  const { trace, maxRuntimeMs, unknownKindDelayMs, stackTraces } = options;
+  const { trace, maxRuntimeMs, unknownKindDelayMs = UNKNOWN_KIND_DELAY_MS, stackTraces } = options;
   return { url: settings.urls[0]!, trace, maxRuntimeMs, unknownKindDelayMs, stackTraces: stackTraces !== false };
 }

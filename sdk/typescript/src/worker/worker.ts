@@ -106,7 +106,7 @@ export class Worker<T = unknown> {
     });
     this[INTERNALS] = {
       router: this.#router,
-      accepts: (item) => this.#plan.queues.includes(item.queue) && !this.#local.givesBack(item),
+      accepts: (item) => this.#plan.queues.includes(item.queue) && this.#router.find(item) !== undefined,
       warn: this.#warn,
     };
   }
@@ -172,8 +172,8 @@ export class Worker<T = unknown> {
   #startPool(options: ProcessOptions): Pool {
     const { queues, routes, concurrency, cancelGraceMs } = this.#plan;
     const middlewareCount = this.#options.middleware?.length ?? 0;
-    const { strict, failureBody, inTransaction } = this.#options;
-    const rules = { strict, failureBody, checksTransactions: inTransaction !== undefined };
+    const { failureBody, inTransaction } = this.#options;
+    const rules = { failureBody, checksTransactions: inTransaction !== undefined };
     const execution = executionSettingsOf(this.#plan, this.#options);
     const settings = { ...execution, ...options, ...rules, queues, routes, middlewareCount };
     const context = { settings, cancelGraceMs, links: this.#links, log: this.#life.log };

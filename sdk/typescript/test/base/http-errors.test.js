@@ -18,13 +18,7 @@ async function declining(t) {
   return { url, charge: () => axios.post(url, { card: TOKEN }, { headers, proxy: false }) };
 }
 
-nodeTest("neither the console nor the node gets a request's credentials", (context) => assertNoCredentials(context));
-
-nodeTest("with strictness 0.6, they do not get those that an error quotes either", (context) =>
-  assertNoCredentials(context, "0.6"),
-);
-
-async function assertNoCredentials({ client, newQueue, start, t }, strict) {
+nodeTest("neither the console nor the node gets a request's credentials", async ({ client, newQueue, start, t }) => {
   const { url, charge } = await declining(t);
   const [error, lines] = [await charge().catch((thrown) => thrown), []];
   const forms = [
@@ -35,13 +29,9 @@ async function assertNoCredentials({ client, newQueue, start, t }, strict) {
     { failed: [error] },
     error.response,
     await fetch(url, { headers }),
+    await fetch(url.replace("//", `//ada:${TOKEN}@`)).catch((thrown) => thrown),
+    await fetch(url, { headers: { authorization: `Bearer ${TOKEN}\n1` } }).catch((thrown) => thrown),
   ];
-  if (strict) {
-    forms.push(
-      await fetch(url.replace("//", `//ada:${TOKEN}@`)).catch((thrown) => thrown),
-      await fetch(url, { headers: { authorization: `Bearer ${TOKEN}\n1` } }).catch((thrown) => thrown),
-    );
-  }
   for (const level of ["warn", "error"]) t.mock.method(console, level, (...values) => lines.push(format(...values)));
   const queue = await newQueue({ keepMs: 600_000, maxAttempts: 1, deadQueue: "" });
   const jobs = await client.produceAll(
@@ -51,7 +41,6 @@ async function assertNoCredentials({ client, newQueue, start, t }, strict) {
   start((item) => item.once("charge", () => Promise.reject(forms[item.payload])), {
     queues: queue,
     logger: undefined,
-    strict,
   });
   await until(() => lines.filter((line) => /failed permanently/.test(line)).length === forms.length);
 
@@ -59,7 +48,7 @@ async function assertNoCredentials({ client, newQueue, start, t }, strict) {
   assert.doesNotMatch(lines.join(), new RegExp(TOKEN));
   assert.match(lines.join(), /\[cause\]: .*Request failed with status code 402\n +at /);
   assert.ok(lines.every((line) => line.split("\n").length < 60));
-}
+});
 
 nodeTest("a custom logger gets the original error", async ({ client, queue, start, t }) => {
   const [{ charge }, logger] = [await declining(t), recorder()];
@@ -88,21 +77,15 @@ test("the credentials in an error's text are masked as in the other SDKs", async
     readFileSync(new URL("../../../../tests/credentials.json", import.meta.url)),
   );
   for (const [text, stored] of [...masked, ...unchanged.map((each) => [each, each])]) {
-    assert.equal(
-      (await runItem(() => Promise.reject(new Error(text)), 1, { strict: "0.6" })).error,
-      `Error: ${stored}`,
-    );
+    assert.equal((await runItem(() => Promise.reject(new Error(text)), 1)).error, `Error: ${stored}`);
   }
   assert.equal((await failureOf(() => Promise.reject(new Error(headers.authorization)))).message, "Bearer ***");
 });
 
-test("only strictness 0.6 masks the stored error", async () => {
+test("the text of every kind of error is masked", async () => {
   const text = "page_token=abc";
-  for (const strict of [false, true, "0.6"]) {
-    for (const thrown of [new Error(text), new Reject(text), new RetryLater(1000, text)]) {
-      const { error } = await runItem(() => Promise.reject(thrown), 1, { strict });
-      assert.ok(error.endsWith(strict === "0.6" ? "page_token=***" : text), error);
-    }
+  for (const thrown of [new Error(text), new Reject(text), new Reject(new Error(text)), new RetryLater(1000, text)]) {
+    assert.match((await runItem(() => Promise.reject(thrown), 1)).error, /^(Error: )?page_token=\*\*\*$/);
   }
 });
 
@@ -128,21 +111,16 @@ test("a Reject describes the errors and responses of fetch", async (t) => {
   assert.deepEqual([status, body], [402, undefined]);
 });
 
-for (const [strict, state, warning] of [
-  [true, "completed", /continued after a step's error.*use strict: "0.6"/],
-  ["0.6", "dead", /tried to continue after the step 'charge' failed.*attempts and catch Reject/],
-]) {
-  test(`with strict: ${strict}, an order whose card was declined is not shipped`, async (t) => {
-    const [{ charge }, warnings] = [await declining(t), processWarnings(t)];
-    const ended = await (
-      await deployable({}, strict)
-    ).deploy(async (item) => {
-      const declined = await item.once("charge", charge).catch((error) => error.response?.status === 402);
-      await item.pause("rest", 1000);
-      if (!declined) await item.once("ship", () => true);
-    });
-    assert.deepEqual([ended.state, ended.records.ship], [state, undefined]);
-    assert.equal(warnings.filter((each) => warning.test(each)).length, 1);
-    assert.doesNotMatch(JSON.stringify(ended), new RegExp(TOKEN));
+test("an order whose card was declined is not shipped", async (t) => {
+  const [{ charge }, warnings] = [await declining(t), processWarnings(t)];
+  const ended = await (
+    await deployable()
+  ).deploy(async (item) => {
+    const declined = await item.once("charge", charge).catch((error) => error.response?.status === 402);
+    await item.pause("rest", 1000);
+    if (!declined) await item.once("ship", () => true);
   });
-}
+  assert.deepEqual([ended.state, ended.records.ship], ["dead", undefined]);
+  assert.equal(warnings.filter((each) => /tried to continue after the step 'charge'/.test(each)).length, 1);
+  assert.doesNotMatch(JSON.stringify(ended), new RegExp(TOKEN));
+});

@@ -1,8 +1,8 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { Client, Done, GiveBack, Worker } from "querator";
-import { FakeQueue, runItem } from "querator/testing";
-import { processWarnings, tapped } from "../support.js";
+import { BatchWorker, Client, Done, GiveBack, outboxRow, Tasks, TaskWorker, Worker } from "querator";
+import { FakeQueue, runBatch, runItem } from "querator/testing";
+import { tapped } from "../support.js";
 
 const item = { payload: 1 };
 
@@ -46,17 +46,29 @@ test("a follow-up with a misspelt option fails the attempt, because it could go 
   assert.match(verdict.error, /unknown option 'queueName'/);
 });
 
-test("an infinite priority causes a warning", async (t) => {
-  const warnings = processWarnings(t);
-  const { client } = tapped(() => Response.json({}));
-  await client.produce("q", 1, { priority: Infinity });
-  assert.match(warnings.pop(), /priority cannot be Infinity/);
+test("the option strict is refused, and is not mistaken for strictOrder", async () => {
+  for (const strict of [false, true, "0.6"]) {
+    for (const leftover of [
+      () => new Tasks("q", { strict }),
+      () => new Worker("q", { strict }),
+      () => new Worker("q", String, { strict }),
+      () => new TaskWorker([new Tasks("q").task("t").handler(String)], { strict }),
+      () => new BatchWorker("q", String, { batchSize: 2, strict }),
+      () => outboxRow("q", 1, { strict }),
+      () => new Tasks("q").task("t").outboxRow({}, { strict }),
+      () => runItem(String, 1, { strict }),
+      () => runBatch(String, [item], { strict }),
+    ]) {
+      await assert.rejects(async () => leftover(), /unknown option 'strict' in .*; remove it/);
+    }
+  }
 });
 
 test("a value that a node would read as absent is refused", async () => {
   const { client, calls } = tapped(() => Response.json({}));
   await assert.rejects(client.produce("q", 1, 60_000), /must be an object/);
   await assert.rejects(client.produce("q", 1, { priority: NaN }), /priority must be a number/);
+  await assert.rejects(client.setFlow("q", { tenants: { a: { weight: Infinity } } }), /weight must be a number/);
   await assert.rejects(client.produce("q", 1, { headers: new Map([["a", "b"]]) }), /plain object/);
   await assert.rejects(client.produce("q", 1, { at: Date.now() }), /valid Date/);
   await assert.rejects(client.createQueue("q", { maxAttempts: NaN }), /not NaN/);

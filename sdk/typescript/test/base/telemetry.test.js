@@ -39,7 +39,7 @@ nodeTest("a failure is on its span", async ({ client, queue }) => {
 
 nodeTest("a span has no credentials", async ({ client, queue, start }) => {
   await client.produce(queue, 1);
-  start(() => Promise.reject(new Error("redis://:hunter2@cache")), { strict: "0.6" });
+  start(() => Promise.reject(new Error("redis://:hunter2@cache")));
   await until(() => span(`process ${queue}`));
   const [{ attributes }] = span(`process ${queue}`).events;
   assert.equal(attributes["exception.message"], "redis://***@cache");

@@ -3,12 +3,10 @@ import assert from "node:assert/strict";
 import { once } from "node:events";
 import { test } from "node:test";
 import { Tasks } from "querator";
-import { processWarnings, tapped, until } from "../support.js";
-import { redrive, strictTest, taskTest } from "../worlds.js";
+import { tapped, until } from "../support.js";
+import { redrive, bothTest, taskTest } from "../worlds.js";
 
-const onNode = (name, body) => taskTest(name, body, "0.6");
-
-onNode("a rerun step gets all its attempts again", async ({ client, tasks, deadQueue, serve, reaches }) => {
+taskTest("a rerun step gets all its attempts again", async ({ client, tasks, deadQueue, serve, reaches }) => {
   const [order, effects] = [tasks.task("order"), []];
   const invoice = () => assert.equal(effects.push("invoice"), 5);
   serve(
@@ -26,7 +24,7 @@ onNode("a rerun step gets all its attempts again", async ({ client, tasks, deadQ
   assert.deepEqual(effects, ["charge", "invoice", "invoice", "invoice", "invoice"]);
 });
 
-onNode("the undo waits for a nested part, and no other part starts", async ({ tasks, serve }) => {
+taskTest("the undo waits for a nested part, and no other part starts", async ({ tasks, serve }) => {
   const [trip, leg, book, effects] = [tasks.task("trip"), tasks.task("leg"), tasks.task("book"), []];
   const parts = () => [1, 2, 3].map(() => book.item({}, { group: "g" }));
   serve(
@@ -37,11 +35,14 @@ onNode("the undo waits for a nested part, and no other part starts", async ({ ta
       await once(item.signal, "abort");
       effects.push("stopped");
     }),
-    trip.onFailure(async (failed) => {
-      await until(() => effects.includes("started"));
-      await failed.cancelParts();
-      effects.push("undone");
-    }),
+    trip.onFailure(
+      async (failed) => {
+        await until(() => effects.includes("started"));
+        await failed.cancelParts();
+        effects.push("undone");
+      },
+      { final: false },
+    ),
   );
 
   await trip.enqueue({});
@@ -50,16 +51,19 @@ onNode("the undo waits for a nested part, and no other part starts", async ({ ta
   assert.deepEqual(effects, ["started", "stopped", "undone"]);
 });
 
-strictTest("cancelParts cancels a delayed part", async ({ tasks, serve, result }) => {
+bothTest("cancelParts cancels a delayed part", async ({ tasks, serve, result }) => {
   const [trip, book, effects] = [tasks.task("trip"), tasks.task("book"), []];
   const part = book.item({}, { delayMs: 3_600_000 });
   serve(
     trip.handler((_, item) => item.gather("bookings", [part], { timeoutMs: 1000 })),
     book.handler(() => effects.push("booked")),
-    trip.onFailure(async (failed) => {
-      await failed.cancelParts();
-      effects.push("undone");
-    }),
+    trip.onFailure(
+      async (failed) => {
+        await failed.cancelParts();
+        effects.push("undone");
+      },
+      { final: false },
+    ),
   );
   const job = await trip.enqueue({});
 
@@ -69,7 +73,7 @@ strictTest("cancelParts cancels a delayed part", async ({ tasks, serve, result }
   assert.deepEqual(effects, ["undone"]);
 });
 
-onNode("a task's own limit reports the expired lease", async ({ client, tasks, serve, result }) => {
+taskTest("a task's own limit reports the expired lease", async ({ client, tasks, serve, result }) => {
   const order = tasks.task("order", { maxAttempts: 2 });
   const job = await order.enqueue({});
   const call = (name, fields) => client.call(name, { queue_name: job.queue, ...fields });
@@ -84,31 +88,19 @@ onNode("a task's own limit reports the expired lease", async ({ client, tasks, s
 });
 
 for (const [code, message] of [
-  [400, "after_outbox cannot be used"],
+  [400, "alias is invalid"],
   [454, "rows are held"],
 ]) {
-  test(`a handle of 0.6 reports that ${message}`, async () => {
+  test(`a handle reports that ${message}`, async () => {
     const { client, calls } = tapped(
       (_, number) =>
         number === 1 ? Response.json({ code, message }, { status: code }) : Promise.reject(new Error("timed out")),
       { urls: "http://localhost", timeoutMs: 1000 },
     );
-    const job = new Tasks("orders", { client, strict: "0.6" }).task("order").job({ alias: "a" });
+    const job = new Tasks("orders", { client }).task("order").job({ alias: "a" });
 
     await assert.rejects(job.cancel(), { code, message });
 
     assert.ok(calls.every((call) => call.after_outbox));
   });
 }
-
-test("an earlier mode warns once that a cancel has not looked in the outbox", async (t) => {
-  const warnings = processWarnings(t);
-  const { client } = tapped(() => Response.json({ state: "gone", items: [{ state: "gone" }] }), {
-    urls: "http://localhost",
-  });
-  const order = new Tasks("orders", { client }).task("order");
-
-  for (const alias of ["a", "b"]) assert.equal((await order.job({ alias }).cancel()).state, "gone");
-
-  assert.equal(warnings.filter((text) => text.includes("in an outbox")).length, 1);
-});

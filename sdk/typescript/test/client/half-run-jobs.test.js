@@ -44,29 +44,22 @@ bothTest("the alias of a duplicate names the existing job", async ({ tasks }) =>
   assert.equal(await order.job({ alias: "second" }).phase(), "waiting");
 });
 
-bothTest(
-  "strict tasks protect a job that waits for a signal, unless they opt out",
-  async ({ client, tasks, serve, reaches }) => {
-    const [lenient, strict] = [false, true].map((strict) =>
-      new Tasks(tasks.queue, { client, strict, keepMs: 600_000 }).task("remind"),
-    );
-    serve(lenient.handler((_, item) => item.waitFor("go")));
-    const cases = [
-      [lenient, undefined, "gone"],
-      [lenient, true, "waiting_for_signal"],
-      [strict, undefined, "waiting_for_signal"],
-      [strict, false, "gone"],
-    ];
-    for (const [index, [task, protectStarted, phase]] of cases.entries()) {
-      const first = await task.enqueue({}, { uniqueKey: `k${index}` });
-      await reaches(first, "waiting_for_signal");
+bothTest("tasks protect a job that waits for a signal, unless they opt out", async ({ tasks, serve, reaches }) => {
+  const task = tasks.task("remind");
+  serve(task.handler((_, item) => item.waitFor("go")));
+  const cases = [
+    [undefined, "waiting_for_signal"],
+    [false, "gone"],
+  ];
+  for (const [index, [protectStarted, phase]] of cases.entries()) {
+    const first = await task.enqueue({}, { uniqueKey: `k${index}` });
+    await reaches(first, "waiting_for_signal");
 
-      await task.enqueue({}, { uniqueKey: `k${index}`, replace: true, protectStarted });
+    await task.enqueue({}, { uniqueKey: `k${index}`, replace: true, protectStarted });
 
-      assert.equal(await first.phase(), phase);
-    }
-  },
-);
+    assert.equal(await first.phase(), phase);
+  }
+});
 
 bothTest("a dead job stores a signal for its resume", async ({ client, tasks, deadQueue, serve, reaches, result }) => {
   const order = tasks.task("order");

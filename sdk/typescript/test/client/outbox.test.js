@@ -22,12 +22,10 @@ test("wrong arguments are refused", () => {
   assert.throws(() => outboxRow({ order: 17 }, "mail"), /queue must be a name/);
 });
 
-test("a row that a node would refuse throws inside the transaction", (t) => {
-  const warn = t.mock.method(process, "emitWarning", () => {});
+test("a row that a node would refuse throws inside the transaction", () => {
   assert.throws(() => outboxRow("mail", 1, { priority: 9 }), /priority is invalid/);
   assert.throws(() => outboxRow("mail", 1, { headers: { X_Request_Id: "1" } }), /headers is invalid/);
   assert.throws(() => outboxRow("mail", 1, { alias: "a", uniqueKey: "k" }), /alias is invalid/);
-  assert.throws(() => outboxRow("mail", new Uint8Array(6_000_000), { strict: true }), /above 5 MB/);
-  outboxRow("mail", new Uint8Array(6_000_000), { tenant: 17, priority: "2", headers: { count: 1, none: null } });
-  assert.equal(warn.mock.callCount(), 1);
+  assert.throws(() => outboxRow("mail", new Uint8Array(6_000_000)), /up to 5 MB/);
+  outboxRow("mail", 1, { tenant: 17, priority: "2", headers: { count: 1, none: null } });
 });

@@ -65,7 +65,7 @@ async function perform({ action, name = action, spawns = [], daemon }, item) {
   return { pid: process.pid, attempts: item.attempts };
 }
 
-const tasks = new Tasks(queue, { strict: true });
+const tasks = new Tasks(queue);
 
 export const handlers = [
   tasks.task("plain").handler(perform),

@@ -36,7 +36,7 @@ for (const file of readdirSync(import.meta.dirname).filter((name) => name.endsWi
       for (const recording of recordings) ids.push(await restore(client, queue, recording));
       await client.call("queue.release", { queue_name: queue, partition: 0, ids });
 
-      const tasks = new sdk.Tasks(queue, { client, strict: "0.6" });
+      const tasks = new sdk.Tasks(queue, { client });
       const handlers = handlersOf(tasks, effects, { sdk, bank: bank.url, crash() {} });
       const worker = new sdk.TaskWorker(handlers, { signals: false, logger: { warn() {} } });
       void worker.run();

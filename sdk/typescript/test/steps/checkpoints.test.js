@@ -32,7 +32,15 @@ bothTest("a saga waits for its approval", async ({ client, tasks, serve, reaches
   assert.deepEqual(effects, ["reserve", "charge", "survey"]);
   assert.deepEqual(await job.signal("approval", false), { value: true, created: false, timedOut: false });
   const names = (await client.checkpoints(tasks.queue, job.id)).map((each) => each.name);
-  assert.deepEqual(names, ["reserve", "deadline:approval", "approval", "charge", "cooling-off", "survey"]);
+  assert.deepEqual(names, [
+    "reserve",
+    "deadline:approval",
+    "approval",
+    "querator:accepted",
+    "charge",
+    "cooling-off",
+    "survey",
+  ]);
 });
 
 bothTest("a timeout is final until the job is restarted", async ({ client, tasks, deadQueue, serve, result }) => {
@@ -65,7 +73,9 @@ bothTest("values, cursors and rejections are the same after a retry", async ({ t
   const [task, seen] = [tasks.task("train"), []];
   const train = async (_, { once, save, saved, attempts }) => {
     const refuse = () => Promise.reject(new Reject(`no ${attempts}`));
-    seen.push(await Promise.all([once("at", () => new Date(attempts)), once("no", refuse).catch(String)]));
+    seen.push(
+      await Promise.all([once("at", () => new Date(attempts).toISOString()), once("no", refuse).catch(String)]),
+    );
     const epoch = await saved("epoch", 0);
     await Promise.all([save("epoch", 6), save("epoch", 7)]);
     return attempts === 1 ? assert.fail() : epoch;
@@ -148,8 +158,9 @@ test("no catch swallows a wait", async () => {
   const converts = (item) => item.waitFor("go").catch((error) => Promise.reject(new Reject(error)));
   const nests = (item) => item.once("outer", () => retries(item));
   const forgets = (item) => void item.waitFor("go");
-  for (const handler of [goesOn, retries, converts, nests, forgets])
+  for (const handler of [goesOn, retries, converts, nests])
     assert.equal((await simulate(handler)).state, "waiting_for_signal");
+  assert.match((await simulate(forgets)).error, /not awaited/);
   assert.equal(ran, false);
 });
 

@@ -110,7 +110,7 @@ async function run(program, { crashAt, ...options }) {
     while (started.length > 0) await Promise.allSettled(started.splice(0));
     await step("end", program.delay);
   };
-  const worker = new Worker("q", handler, { strict: "0.6" });
+  const worker = new Worker("q", handler);
   const waits = async () => !["completed", "dead"].includes((await fake.client.status("q", id)).state);
   await fake.run(worker, { ...options, forMs: 2000 });
   while (unsent.length > 0 && (await waits())) {

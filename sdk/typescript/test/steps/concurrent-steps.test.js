@@ -6,9 +6,7 @@ import { Done, Reject, Tasks } from "querator";
 import { runItem } from "querator/testing";
 import { z } from "zod";
 import { nodeTest, tapped, until } from "../support.js";
-import { deployable, redrive, strictTest, taskTest } from "../worlds.js";
-
-const strict = "0.6";
+import { deployable, redrive, bothTest, taskTest } from "../worlds.js";
 
 /** Starts a job whose handler gets the item and `step`. A step runs `work`, and then adds its name to `effects`. */
 async function begin({ tasks, serve }, handle) {
@@ -27,7 +25,7 @@ function failsOnce() {
   return () => assert.ok(calls++ > 0, "the first call fails");
 }
 
-strictTest("a replay undoes every booking that came before the rejection", async (world) => {
+bothTest("a replay undoes every booking that came before the rejection", async (world) => {
   const flaky = failsOnce();
   const { job, effects } = await begin(world, async (item, step) => {
     const booked = [];
@@ -46,7 +44,7 @@ strictTest("a replay undoes every booking that came before the rejection", async
   assert.deepEqual(effects, ["room", "breakfast", "cancel-room", "cancel-breakfast"]);
 });
 
-strictTest("a replay gets the same one of two rejections first", async (world) => {
+bothTest("a replay gets the same one of two rejections first", async (world) => {
   const flaky = failsOnce();
   const { job, effects } = await begin(world, async (item, step) => {
     let first;
@@ -59,7 +57,7 @@ strictTest("a replay gets the same one of two rejections first", async (world) =
   assert.deepEqual(effects, ["handle-stock", "close"]);
 });
 
-strictTest("steps that are numbered as earlier ones finish keep their numbers", async (world) => {
+bothTest("steps that are numbered as earlier ones finish keep their numbers", async (world) => {
   const [uploaded, flaky] = [[], failsOnce()];
   const { job } = await begin(world, async (_, step) => {
     let number = 0;
@@ -73,7 +71,7 @@ strictTest("steps that are numbered as earlier ones finish keep their numbers", 
   assert.deepEqual(uploaded, ["small", "large"]);
 });
 
-strictTest("a signal keeps its place among the steps of another branch", async (world) => {
+bothTest("a signal keeps its place among the steps of another branch", async (world) => {
   const orders = [];
   const { job } = await begin(world, async (item, step) => {
     const seen = [];
@@ -95,7 +93,7 @@ strictTest("a signal keeps its place among the steps of another branch", async (
   assert.deepEqual([...new Set(orders)], ["pick,weigh,pack,paid,ship"]);
 });
 
-strictTest("a signal that arrives during a step does not overtake the stored steps", async (world) => {
+bothTest("a signal that arrives during a step does not overtake the stored steps", async (world) => {
   const { job, effects } = await begin(world, async (item, step) => {
     const booked = [];
     const hotel = async () => {
@@ -114,30 +112,26 @@ strictTest("a signal that arrives during a step does not overtake the stored ste
   assert.deepEqual(effects, ["room", "breakfast", "cancel-room", "cancel-breakfast"]);
 });
 
-taskTest(
-  "a wait stores nothing until the next step, so a rejected step can run again",
-  async (world) => {
-    let isFixed = false;
-    const { job } = await begin(world, async (item, step) => {
-      const charge = step("charge", () => isFixed || Promise.reject(new Reject("declined")));
-      const waits = [item.waitFor("approval", { schema: z.boolean() }), item.waitFor("review")];
-      const outcomes = await Promise.allSettled([charge, ...waits]);
-      for (const { reason } of outcomes) if (reason) throw reason;
-      await step("ship", () => step("label"));
-    });
-    await world.reaches(job, "waiting_for_signal");
-    await job.signal("approval", true);
-    await job.signal("review", true);
-    await world.reaches(job, "dead");
-    isFixed = true;
-    await redrive(world.client, world.deadQueue, { ids: [job.id], rerunStep: "charge" });
-    await world.result(job);
-    const names = (await world.client.checkpoints(job.queue, job.id)).map(({ name }) => name);
-    const own = names.filter((name) => !["querator:accepted", "querator:places"].includes(name));
-    assert.deepEqual(own, ["approval", "review", "querator:attempts:charge", "charge", "label", "ship"]);
-  },
-  strict,
-);
+taskTest("a wait stores nothing until the next step, so a rejected step can run again", async (world) => {
+  let isFixed = false;
+  const { job } = await begin(world, async (item, step) => {
+    const charge = step("charge", () => isFixed || Promise.reject(new Reject("declined")));
+    const waits = [item.waitFor("approval", { schema: z.boolean() }), item.waitFor("review")];
+    const outcomes = await Promise.allSettled([charge, ...waits]);
+    for (const { reason } of outcomes) if (reason) throw reason;
+    await step("ship", () => step("label"));
+  });
+  await world.reaches(job, "waiting_for_signal");
+  await job.signal("approval", true);
+  await job.signal("review", true);
+  await world.reaches(job, "dead");
+  isFixed = true;
+  await redrive(world.client, world.deadQueue, { ids: [job.id], rerunStep: "charge" });
+  await world.result(job);
+  const names = (await world.client.checkpoints(job.queue, job.id)).map(({ name }) => name);
+  const own = names.filter((name) => !["querator:accepted", "querator:places"].includes(name));
+  assert.deepEqual(own, ["approval", "review", "querator:attempts:charge", "charge", "label", "ship"]);
+});
 
 test("nothing waits for a stored step that a deploy has removed", async (t) => {
   const { job, deploy } = await deployable();
@@ -153,7 +147,7 @@ test("nothing waits for a stored step that a deploy has removed", async (t) => {
 
 test("sequential steps wait for no turn of the event loop, which would cost a third more processor time", async () => {
   let hasTurned = false;
-  const handler = new Tasks("q", { strict }).task("t").handler(async (_, item) => {
+  const handler = new Tasks("q").task("t").handler(async (_, item) => {
     const turn = setImmediate(() => (hasTurned = true));
     for (const name of ["a", "b", "c"]) await item.once(name, () => name);
     clearImmediate(turn);
@@ -164,7 +158,7 @@ test("sequential steps wait for no turn of the event loop, which would cost a th
 
 test("steps run while a test has fake timers", async (t) => {
   t.mock.timers.enable({ apis: ["setImmediate"] });
-  const handler = new Tasks("q", { strict }).task("t").handler((_, item) => item.once("a", () => 1));
+  const handler = new Tasks("q").task("t").handler((_, item) => item.once("a", () => 1));
   assert.equal((await runItem(handler, {})).action, "complete");
 });
 
@@ -190,7 +184,7 @@ for (const [size, value] of Object.entries({ small: "", large: "x".repeat(20_000
       if (orders.push(order) === 1) throw new Error("once more");
       return new Done();
     };
-    start(handler, { queues: queue, client: tap.client, strict });
+    start(handler, { queues: queue, client: tap.client });
     await client.produce(queue, null);
     await until(() => orders.length === 2);
     assert.deepEqual(orders[1], orders[0]);

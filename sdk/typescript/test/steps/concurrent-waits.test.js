@@ -4,7 +4,7 @@ import { test } from "node:test";
 import { Again, Worker } from "querator";
 import { FakeQueue } from "querator/testing";
 import { until } from "../support.js";
-import { deployable, simulate, strictTest } from "../worlds.js";
+import { deployable, simulate, bothTest } from "../worlds.js";
 
 const PLACES = "querator:places";
 
@@ -19,7 +19,7 @@ function uploads(item, sendScan, upload) {
   ]);
 }
 
-strictTest("steps that are numbered after a signal keep their numbers", async ({ tasks, serve, result }) => {
+bothTest("steps that are numbered after a signal keep their numbers", async ({ tasks, serve, result }) => {
   const [task, uploaded] = [tasks.task("job"), []];
   let job;
   const sendScan = () => until(() => job).then(() => job.signal("scan", true));
@@ -44,7 +44,7 @@ async function signalThenStep(item) {
   return seen.join();
 }
 
-strictTest("a signal that came before a step stays before it", async ({ tasks, serve, result }) => {
+bothTest("a signal that came before a step stays before it", async ({ tasks, serve, result }) => {
   const [task, orders] = [tasks.task("job"), []];
   const work = async (_, item) => {
     await item.waitFor("start");
@@ -70,9 +70,7 @@ test("the places are stored before a gather sends its parts", async () => {
   };
   await fake.client.putQueue("parts", {});
   await fake.client.produce("q", null);
-  const worker = new Worker(["q", "parts"], (item) => (item.queue === "q" ? handler(item) : undefined), {
-    strict: "0.6",
-  });
+  const worker = new Worker(["q", "parts"], (item) => (item.queue === "q" ? handler(item) : undefined), {});
   await fake.run(worker);
   assert.deepEqual([...orders], ["scan,render"]);
 });
@@ -106,17 +104,23 @@ test("sequential waits store no places", async () => {
 });
 
 test("a job that was begun without places finishes, and repeats no step", async () => {
-  const [fake, effects] = [new FakeQueue(), []];
+  const [first, fake, effects] = [new FakeQueue(), new FakeQueue(), []];
   const handler = async (item) => {
     const branch = (name) => item.pause(`before-${name}`, 10).then(() => item.once(name, () => effects.push(name)));
     await Promise.all([branch("a"), branch("b"), item.once("c", () => effects.push("c"))]);
     await item.waitFor("go");
     await item.once("end", () => effects.push("end"));
   };
-  const { id } = await simulate(handler, {}, fake);
-  assert.ok((await fake.client.checkpoints("q", id)).every(({ name }) => name !== PLACES));
+  const begun = await simulate(handler, {}, first);
+  const { items } = await first.client.call("queue.checkpoints", { queue_name: "q", id: begun.id });
+  const { id } = await fake.client.produce("q", null);
+  for (const { name, value } of items.filter((each) => each.name !== PLACES)) {
+    // The pauses have ended, by the clock of either fake.
+    const stored = name.startsWith("before-") ? JSON.stringify(new Date(0)) : value;
+    await fake.client.call("queue.checkpoint", { queue_name: "q", id, name, value: stored });
+  }
   await fake.client.signal("q", id, "go", true);
-  await fake.run(new Worker("q", handler, { strict: "0.6" }), { crashAfterSteps: true });
+  await fake.run(new Worker("q", handler), { crashAfterSteps: true });
   assert.equal((await fake.client.status("q", id)).state, "completed");
   assert.deepEqual(effects, ["c", "a", "b", "end"]);
 });

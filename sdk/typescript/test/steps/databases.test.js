@@ -94,7 +94,7 @@ describe("with PostgreSQL", { skip }, () => {
         await item.waitFor("never");
       };
       const { id } = await client.produce(queue, 1);
-      start(handler, { queues: queue, strict: "0.6", logger: undefined });
+      start(handler, { queues: queue, logger: undefined });
       await until(() => failures.length === 2);
       assert.deepEqual(failures, ["DatabaseError 23502", "QueryFailedError 23502"]);
       assert.match(lines.join(), /violates not-null constraint/);

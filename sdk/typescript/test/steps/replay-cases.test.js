@@ -50,7 +50,7 @@ async function runCase({ stages, payload = { total: "5" }, max_attempts = shared
   for (const stage of stages) {
     program = stage.program ?? program;
     const { schema, retired } = TYPES[stage.arguments ?? "Base"];
-    const tasks = new Tasks("q", { client, strict: stage.mode === "earlier" || "0.6" });
+    const tasks = new Tasks("q", { client });
     const handler = tasks
       .task("case", { payload: schema, retired })
       .handler((_, item) => runProgram(program, { item, world }));
@@ -64,7 +64,8 @@ async function runCase({ stages, payload = { total: "5" }, max_attempts = shared
   return counts.writes;
 }
 
-for (const each of shared.cases) {
+// A stage with a `mode` needs a released SDK. test/recorded resumes what such stages store.
+for (const each of shared.cases.filter(({ stages }) => !stages.some((stage) => stage.mode))) {
   test(each.name, async (t) => {
     processWarnings(t);
     const writes = await runCase(each, () => false);

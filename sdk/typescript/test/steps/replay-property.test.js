@@ -1,8 +1,6 @@
 // With any crashes, retries and waits, a workflow has the effects of its function. SEED and PROGRAMS select other programs.
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import * as querator from "querator";
-import { FakeQueue } from "querator/testing";
 import { ALL, generate, violation } from "../programs.js";
 
 const SEED = Number(process.env.SEED ?? 1);
@@ -12,16 +10,14 @@ const KINDS = [...ALL, "all", "all", "all", "loop"];
 /** In the program 101, a replay fails before it reaches a fallback that has paid. */
 const SEEDS = [...Array.from({ length: PROGRAMS }, (_, index) => SEED + index), 101];
 
-for (const [when, options, strict] of [
+for (const [when, options] of [
   ["its waits and retries", {}],
   ["each write", { compareReplays: true }],
-  ["its waits and retries, with 0.6", {}, "0.6"],
-  ["each write, with 0.6", { compareReplays: true }, "0.6"],
 ]) {
   test(`a random workflow has the same effects with a replay after ${when}`, async (t) => {
     t.mock.method(process, "emitWarning", () => {});
     for (const seed of SEEDS) {
-      const found = await violation(generate(seed, KINDS), { ...querator, FakeQueue }, options, strict);
+      const found = await violation(generate(seed, KINDS), options);
       assert.equal(found, undefined, `SEED=${seed} PROGRAMS=1: ${JSON.stringify(found)}`);
     }
   });

@@ -4,12 +4,10 @@ import { execFile } from "node:child_process";
 import { test } from "node:test";
 import { setTimeout as sleep } from "node:timers/promises";
 import { promisify } from "node:util";
-import { Again, Done, Reject, RetryLater, Tasks, Worker } from "querator";
+import { Again, Done, Tasks, Worker } from "querator";
 import { FakeQueue, runItem } from "querator/testing";
 import { z } from "zod";
-import { isCompleteCopy, storeError } from "../../dist/steps/earlier-modes/error-copies.js";
-import { copyError } from "../../dist/steps/stored-errors/error-records.js";
-import { nodeTest, processWarnings, root, until } from "../support.js";
+import { nodeTest, root, until } from "../support.js";
 import { bothTest, simulate } from "../worlds.js";
 
 const DAY_MS = 86_400_000;
@@ -27,57 +25,6 @@ function noting() {
   return { ran, step };
 }
 
-bothTest("a fallback pays once, also if a later step fails", async ({ tasks, serve, result }) => {
-  const [task, { ran, step }] = [tasks.task("pay"), noting()];
-  const pay = async (_, item) => {
-    const paid = await step(item, "card", new CardError("declined")).catch(async (error) => {
-      return [error instanceof CardError, error.message, error.code, await step(item, "bank")];
-    });
-    await step(item, "ship", new Error("busy")).catch((cause) => Promise.reject(new Error("wrapped", { cause })));
-    await item.pause("rest", 50);
-    return paid;
-  };
-  serve(task.handler(pay));
-  assert.deepEqual(await result(await task.enqueue({})), [true, "declined", 402, "bank"]);
-  assert.deepEqual(ran, ["card", "bank", "ship", "ship"]);
-});
-
-test("a step is retried if the handler throws after it has caught the error", async (t) => {
-  const warnings = processWarnings(t);
-  for (const options of [{}, COMPARE]) {
-    for (const thrown of [undefined, new RetryLater(5)]) {
-      const { ran, step } = noting();
-      const alert = (item) => (error) => step(item, "alert").then(() => Promise.reject(thrown ?? error));
-      const { state } = await simulate((item) => step(item, "card", new CardError()).catch(alert(item)), options);
-      assert.deepEqual([state, ran], ["completed", ["card", "alert", "card"]]);
-    }
-  }
-  await until(() => /later steps have run.*attempts and catch Reject/.test(warnings.join()));
-});
-
-test("a batch with any names needs one more attempt, and keeps a fallback", async () => {
-  const { ran, step } = noting();
-  const { state, attempts } = await simulate(async (item) => {
-    const errors = [];
-    for (const name of "abcdefghijklmnopqrst")
-      await step(item, name, new Error("busy")).catch((error) => errors.push(error));
-    await step(item, "card", new CardError()).catch(() => step(item, "bank"));
-    if (errors.length > 0) throw errors[0];
-  });
-  assert.deepEqual([state, attempts, ran.length], ["completed", 2, 42]);
-});
-
-test("a numbered fallback in a batch pays once", async () => {
-  const { ran, step } = noting();
-  const { state } = await simulate(async (item) => {
-    const errors = [];
-    await step(item, "pay-1-1", new CardError()).catch((error) => errors.push(error));
-    await step(item, "pay-2-1", new CardError()).catch(() => step(item, "pay-2-2"));
-    if (errors.length > 0) throw errors[0];
-  });
-  assert.deepEqual([state, ran], ["completed", ["pay-1-1", "pay-2-1", "pay-2-2", "pay-1-1"]]);
-});
-
 test("an uncaught error beside a step and a wait is retried", async () => {
   const { ran, step } = noting();
   const { state } = await simulate(async (item) => {
@@ -88,25 +35,6 @@ test("an uncaught error beside a step and a wait is retried", async () => {
   assert.deepEqual([state, ran], ["completed", ["mail", "ship", "mail"]]);
 });
 
-test("a batch may rethrow an incomplete copy, unless it has skipped a fallback", async () => {
-  const failure = () => Object.assign(new CardError(), { headers: new Map() });
-  for (const needsHeaders of [false, true]) {
-    const { ran, step } = noting();
-    const { state, error } = await simulate(async (item) => {
-      const errors = [];
-      for (const name of "abc") await step(item, name, failure()).catch((error) => errors.push(error));
-      await step(item, "card", failure()).catch(async (error) => {
-        await step(item, "log");
-        if (needsHeaders && !error.headers) throw error;
-        await step(item, "bank");
-      });
-      if (errors.length > 0) throw errors[0];
-    });
-    assert.equal(ran.join(" "), `a b c card log bank ${needsHeaders ? "a" : "a b c"}`);
-    assert.match(state === "dead" ? error : state, needsHeaders ? /incomplete copy/ : /^completed$/);
-  }
-});
-
 test("a queue that does not count retries has no last attempt", async () => {
   const fake = new FakeQueue();
   await fake.client.call("queues.put", { queue_name: "q", keep: "1h", max_attempts: 2, count_retries: false });
@@ -114,71 +42,13 @@ test("a queue that does not count retries has no last attempt", async () => {
   assert.match(error, /failed after 4 attempts/);
 });
 
-test("a batch that throws at its end retries all its failed steps in one attempt", async () => {
-  for (const summary of [
-    (errors) => errors[0],
-    (errors) => new AggregateError(errors),
-    () => new Error("some failed"),
-  ]) {
-    const { ran, step } = noting();
-    const { state, attempts } = await simulate(async (item) => {
-      const errors = [];
-      for (let n = 0; n < 40; n++)
-        await step(item, `mail-${n}`, n % 2 && new Error("busy")).catch((error) => errors.push(error));
-      if (errors.length > 0) throw summary(errors);
-    });
-    assert.deepEqual([state, attempts, ran.length], ["completed", 2, 60]);
-  }
-});
-
-test("a job is rejected if its handler fails on an incomplete copy, or throws a handled error after a wait", async () => {
-  for (const [headers, expected] of [
-    [new Map(), /incomplete copy of the error of the step 'card'/],
-    [undefined, /the step 'card' cannot run again/],
-  ]) {
-    const { ran, step } = noting();
-    const handler = (item) =>
-      step(item, "card", Object.assign(new CardError(), { headers })).catch(async (error) => {
-        if (headers) error.headers.get("reason");
-        await step(item, "bank");
-        await item.pause("rest", 1);
-        throw error;
-      });
-    assert.match((await simulate(handler)).error, expected);
-    assert.deepEqual(ran, ["card", "bank"]);
-  }
-});
-
-test("a copy of an error gets its class in a process that has never seen the original", () => {
-  class Unseen extends CardError {
-    isFinal() {
-      return this.code === 402;
-    }
-  }
-  const stored = { ...storeError(new CardError("no")), lineage: "Error/CardError/Unseen/", bare: false };
-  const copy = copyError(stored);
-  assert.deepEqual([isCompleteCopy(copy, stored), copy instanceof Reject], [false, false]);
-  assert.ok(copy instanceof Unseen && copy.isFinal() && isCompleteCopy(copy, stored));
-  assert.equal(new CardError() instanceof Unseen, false);
-});
-
-test("copies keep built-in classes, causes and values that are not errors", () => {
-  const copy = (thrown) => copyError(JSON.parse(JSON.stringify(storeError(thrown))));
-  const failed = copy(new TypeError("fetch failed", { cause: new DOMException("slow", "TimeoutError") }));
-  assert.deepEqual(
-    [failed.constructor, String(failed.cause), failed.cause.code],
-    [TypeError, "TimeoutError: slow", 23],
-  );
-  assert.deepEqual(["text", { status: 1 }].map(copy), ["text", { status: 1 }]);
-});
-
 bothTest("the last error of a step with attempts is a rejection", async ({ tasks, serve, result }) => {
   const task = tasks.task("charge", { retryOn: [CardError] });
   const decline = () => Promise.reject(new Error("declined"));
   serve(task.handler((options, item) => item.once("charge", decline, options).catch(String)));
-  // The queue allows three attempts.
+  // The queue allows three attempts, which do not limit those of a step.
   for (const attempts of [2, 5]) {
-    const expected = `Reject: the step 'charge' failed after ${Math.min(attempts, 3)} attempts: Error: declined`;
+    const expected = `Reject: the step 'charge' failed after ${attempts} attempts: Error: declined`;
     assert.equal(await result(await task.enqueue({ attempts })), expected);
   }
 });
@@ -222,7 +92,7 @@ test("mistakes with loops reject the job", async () => {
   }
 });
 
-test("the comparison finds a cursor that skips a pause, and a race with either winner", async () => {
+test("the comparison finds a cursor that skips a pause, and accepts a race inside a step", async () => {
   const cursor = async (item) => {
     for (let n = await item.saved("n", 0); n < 3; n++) {
       await item.save("n", n + 1);
@@ -238,18 +108,15 @@ test("the comparison finds a cursor that skips a pause, and a race with either w
       await item.once(`book-${await race(item)}`, String);
       await item.waitFor("arrival");
     };
-    const outside = (item) => Promise.race(delays.map((ms) => item.once(`ask-${ms}`, () => sleep(ms, ms))));
     const inside = (item) => item.once("ask", () => Promise.race(delays.map((ms) => sleep(ms, ms))));
-    await assert.rejects(simulate(book(outside), COMPARE), /a replay differs.*book-/);
     assert.equal((await simulate(book(inside), COMPARE)).state, "waiting_for_signal");
   }
 });
 
-test("a string is no approval for a schema, or for a boolean default of a strict task", async (t) => {
-  const warnings = processWarnings(t);
-  const approve = async (strict, options) => {
+test("a string is no approval for a schema, or for a boolean default", async () => {
+  const approve = async (options) => {
     const fake = new FakeQueue();
-    const task = new Tasks("q", { strict, client: fake.client }).task("order");
+    const task = new Tasks("q", { client: fake.client }).task("order");
     const job = await task.enqueue({});
     await job.signal("approval", "False");
     await fake.run(
@@ -260,10 +127,8 @@ test("a string is no approval for a schema, or for a boolean default of a strict
     );
     return job.result();
   };
-  await assert.rejects(approve(true, { default: false }), /rejected.*cannot decode the signal 'approval'/);
-  await assert.rejects(approve(false, { schema: z.boolean() }), /rejected.*cannot decode the signal 'approval'/);
-  assert.equal(await approve(false, { default: false }), "False");
-  assert.match(warnings.join(), /expected true or false/);
+  await assert.rejects(approve({ default: false }), /rejected.*cannot decode the signal 'approval'/);
+  await assert.rejects(approve({ schema: z.boolean() }), /rejected.*cannot decode the signal 'approval'/);
 });
 
 test("waits that are awaited late do not end the process, but other unhandled rejections do", async () => {

@@ -1,28 +1,42 @@
-// The rules of 0.6 that tests/replay.json cannot state, because they depend on JavaScript or on a real worker.
+// The rules of steps that tests/replay.json cannot state, because they depend on JavaScript or on a real worker.
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { setImmediate as nextTurn } from "node:timers/promises";
-import { GiveBack, Reject, RetryLater, Tasks, TaskWorker, Worker } from "querator";
+import { GiveBack, Reject, RetryLater, Tasks, TaskWorker } from "querator";
 import { FakeQueue, runItem } from "querator/testing";
 import { nodeTest, processWarnings, recorder, until } from "../support.js";
-import { deployable, redrive, strictTest } from "../worlds.js";
+import { deployable, bothTest } from "../worlds.js";
 
-const strict = "0.6";
 const throws = (error) => () => Promise.reject(error);
 const [fail, refuse] = [() => Promise.reject(new RangeError("down")), () => Promise.reject(new Reject("declined"))];
 const run = (work, options, more) =>
   runItem(
-    new Tasks("q", { strict }).task("t", options).handler((_, item) => work(item)),
+    new Tasks("q").task("t", options).handler((_, item) => work(item)),
     {},
     more,
   );
 
-test("an unknown or contradictory strictness is refused", () => {
-  for (const unknown of ["0.7", 0.6, "true"]) {
-    assert.throws(() => new Tasks("q", { strict: unknown }), /the string "0.6"/);
-    assert.throws(() => new Worker("q", String, { strict: unknown }), /the string "0.6"/);
+test("a job that dies after its handler has caught a step's error says so", async (t) => {
+  processWarnings(t);
+  const advice =
+    /^RangeError: down.*; the handler tried to continue after the step 'card' failed.*attempts and catch Reject$/;
+  const card = (item, work = fail) => item.once("card", work);
+  const withFallback = (item, work) => card(item, work).catch(() => item.once("invoice", assert.fail));
+  for (const work of [
+    withFallback,
+    (item) => withFallback(item, throws(new RangeError("down".repeat(1000)))),
+    (item) => card(item).catch(String),
+    (item) => card(item).catch(() => item.waitFor("approval")),
+    (item) => item.once("pay", () => withFallback(item)),
+    (item) => item.once("pay", () => card(item).catch(String)),
+  ]) {
+    const { state, error } = await (await deployable()).deploy(work, {}, {}, {});
+    assert.deepEqual([state, error.length < 2000], ["dead", true]);
+    assert.match(error, advice);
   }
-  assert.throws(() => new TaskWorker([new Tasks("q").task("t").handler(String)], { strict }), /to new Tasks/);
+  for (const work of [card, (item) => item.once("pay", () => card(item))]) {
+    assert.equal((await run(work)).error, "RangeError: down");
+  }
 });
 
 test("retryOn, maxAttempts and middleware treat a step's error as the handler's own", async (t) => {
@@ -32,7 +46,8 @@ test("retryOn, maxAttempts and middleware treat a step's error as the handler's 
   for (const work of [step, (item) => step(item).catch(String), (item) => void step(item)]) {
     const seen = [];
     const middleware = [(_, next) => next().catch((thrown) => seen.push(thrown))];
-    assert.deepEqual(await run(work, {}, { middleware }), { action: "retry", error: "RangeError: down", cause: error });
+    const { action, cause } = await run(work, {}, { middleware });
+    assert.deepEqual([action, cause], ["retry", error]);
     assert.equal(seen[0], error);
     assert.equal((await run(work, { retryOn: [TypeError] })).action, "reject");
     assert.equal((await run(work, { maxAttempts: 1 })).action, "reject");
@@ -52,8 +67,8 @@ test("a handler or step that retries for ever cannot run a failed step again", a
   const insist = async (item) => {
     for (;;) await item.once("a", work).catch(String);
   };
-  assert.equal((await run(insist)).error, "RangeError: down");
-  assert.equal((await run((item) => item.once("outer", () => insist(item)))).error, "RangeError: down");
+  assert.match((await run(insist)).error, /^RangeError: down/);
+  assert.match((await run((item) => item.once("outer", () => insist(item)))).error, /^RangeError: down/);
   assert.equal(work.mock.callCount(), 2);
 });
 
@@ -116,7 +131,6 @@ for (const [ending, end] of Object.entries({ returns: () => 1, fails: fail, reje
 }
 
 test("a race with a step is refused before the step or its fallback runs", async (t) => {
-  const warnings = processWarnings(t);
   for (const combinator of ["race", "any"]) {
     const effect = t.mock.fn();
     const work = async (item) => {
@@ -126,9 +140,7 @@ test("a race with a step is refused before the step or its fallback runs", async
     const { action, error } = await run(work);
     assert.match(`${action}: ${error}`, /^reject: .*race.*inside the step 'card'/);
     assert.equal(effect.mock.callCount(), 0);
-    assert.equal((await runItem(work, 1)).action, "complete");
   }
-  await until(() => /would refuse.*race/.test(warnings.join()));
 });
 
 for (const [ending, forget] of [
@@ -172,15 +184,6 @@ test("no step overtakes a forgotten pause, but a step can request an expected si
   assert.deepEqual([(await run(asking)).action, mail.mock.callCount()], ["split", 1]);
 });
 
-test("the earlier modes warn of an inner error only if its step has caught it", async (t) => {
-  const warnings = processWarnings(t);
-  await runItem((item) => item.once("outer", () => item.once("a", fail)), 1);
-  await nextTurn();
-  assert.doesNotMatch(warnings.join(), /inner step/);
-  await runItem((item) => item.once("outer", () => item.once("a", fail).catch(String)), 1);
-  await until(() => /error of an inner step/.test(warnings.join()));
-});
-
 test("inner steps can race, and Promise.all can end at a rejection", async () => {
   const steps = (item, first) => [item.once("a", first), item.once("b", () => nextTurn().then(nextTurn))];
   assert.equal((await run((item) => item.once("outer", () => Promise.race(steps(item, String))))).action, "complete");
@@ -193,8 +196,8 @@ test("a forgotten await causes a warning even if its step succeeds", async (t) =
     const steps = ["charge", "mail", "ship"].map((name) => item.once(name, () => nextTurn()));
     for (const step of awaitsAll ? steps : steps.slice(-1)) await step;
   };
-  await runItem(order(true), 1, { strict, kind: "careful" });
-  await runItem(order(false), 1, { strict, kind: "careless" });
+  await runItem(order(true), 1, { kind: "careful" });
+  await runItem(order(false), 1, { kind: "careless" });
   assert.match(warnings.join("\n"), /^a handler of 'careless' did not await a step.*$/);
 });
 
@@ -208,13 +211,7 @@ test("a call can be awaited later, and a wait can be caught", async () => {
   assert.equal((await run((item) => [item.waitFor("a"), item.waitFor("b")][0].catch(String))).action, "split");
 });
 
-test("the earlier modes warn of a forgotten await", async (t) => {
-  const warnings = processWarnings(t);
-  assert.equal((await runItem((item) => void item.once("a", refuse), 1)).action, "complete");
-  await until(() => /"0.6" would refuse.*not awaited/.test(warnings.join()));
-});
-
-strictTest("each of many optional steps gets all its attempts", async ({ tasks, serve, result }) => {
+bothTest("each of many optional steps gets all its attempts", async ({ tasks, serve, result }) => {
   const [task, tried] = [tasks.task("enrich"), new Set()];
   const flaky = (n) => (tried.has(n) ? 1 : tried.add(n) && fail());
   serve(
@@ -232,7 +229,7 @@ nodeTest(
   async ({ client, newQueue, start }) => {
     const [queue, logger] = [await newQueue({ keepMs: 600_000, retryDelayMs: 3_600_000 }), recorder()];
     const { id } = await client.produce(queue, 1);
-    const worker = start((item) => item.once("a", fail, { attempts: 2 }), { queues: queue, strict, logger });
+    const worker = start((item) => item.once("a", fail, { attempts: 2 }), { queues: queue, logger });
     await until(() => worker.counts.released === 1);
     const { scheduled, dueSoon } = await client.queueStats(queue);
     assert.deepEqual([scheduled, dueSoon, (await client.status(queue, id)).attempts], [1, 0, 0]);
@@ -242,7 +239,7 @@ nodeTest(
 
 nodeTest("the log names a failed step that has no attempts", async ({ client, newQueue, start }) => {
   const [queue, logger] = [await newQueue({ keepMs: 600_000 }), recorder()];
-  start((item) => item.once("invoice", () => assert.fail("declined")), { queues: queue, strict, logger });
+  start((item) => item.once("invoice", () => assert.fail("declined")), { queues: queue, logger });
   await client.produce(queue, 1);
   await until(() => logger.find(/handler failed/).length > 0);
   assert.equal(logger.find(/error of a step/)[0].step, "invoice");
@@ -250,8 +247,8 @@ nodeTest("the log names a failed step that has no attempts", async ({ client, ne
 
 nodeTest("child processes follow the worker's rules", async ({ client, newQueue, start }) => {
   const queue = await newQueue({ keepMs: 600_000, retryDelayMs: 1, maxAttempts: 1, deadQueue: "" });
-  const [processes, logger] = [new URL("../programs/strict-handlers.js", import.meta.url), recorder()];
-  start(undefined, { queues: queue, processes, concurrency: 1, strict, failureBody: true, logger });
+  const [processes, logger] = [new URL("../programs/step-handlers.js", import.meta.url), recorder()];
+  start(undefined, { queues: queue, processes, concurrency: 1, failureBody: true, logger });
   const result = async (kind) => client.result(queue, (await client.produce(queue, 1, { kind })).id);
   assert.deepEqual(await result("recover"), { type: "Error", message: "declined", status: 402, body: "no funds" });
   await assert.rejects(result("swallow"), /attempts.*declined/);
@@ -264,7 +261,7 @@ nodeTest("child processes follow the worker's rules", async ({ client, newQueue,
 
 test("a renamed step takes over the rejection of the old name", async () => {
   const fake = new FakeQueue();
-  const task = new Tasks("q", { strict, keepMs: 600_000, client: fake.client }).task("t");
+  const task = new Tasks("q", { keepMs: 600_000, client: fake.client }).task("t");
   const deploy = (work, options) => fake.run(new TaskWorker([task.handler((_, item) => work(item))]), options);
   const job = await task.enqueue({});
   const order = (charge) => async (item) => {
@@ -279,37 +276,6 @@ test("a renamed step takes over the rejection of the old name", async () => {
     { compareReplays: true },
   );
   assert.equal(await job.result(), "cancelled");
-});
-
-test("an incomplete copy of an earlier mode's error cannot lead the job to another step", async (t) => {
-  processWarnings(t);
-  const decline = throws(Object.assign(new Error("declined"), { status: 402, details: new Map() }));
-  const shipping = t.mock.fn();
-  const ship = (item) => item.once("ship", shipping);
-  const inRound = (work) => (item) => item.loop("rounds", () => work(item), 0);
-  for (const place of [(work) => work, inRound]) {
-    for (const otherwise of [ship, () => "paid"]) {
-      const fake = new FakeQueue();
-      const define = (mode) => new Tasks("q", { strict: mode, keepMs: 600_000, client: fake.client }).task("t");
-      const deploy = (mode, isDeclined) => {
-        const order = place(async (item) => {
-          if (!(await item.once("card", decline).catch(isDeclined))) return otherwise(item);
-          await item.once("invoice", String);
-          return item.waitFor("go");
-        });
-        return fake.run(new TaskWorker([define(mode).handler((_, item) => order(item))]));
-      };
-      const job = await define(true).enqueue({});
-      await deploy(true, (error) => error.details);
-      await job.signal("go", "invoiced");
-      await deploy(strict, (error) => error.details);
-      await assert.rejects(job.result(), /incomplete copy.*'card'.*'invoice' no longer follows/);
-      await redrive(fake.client, "q-dead", { resume: true });
-      await deploy(strict, (error) => error.status === 402);
-      assert.equal(await job.result(), "invoiced");
-    }
-  }
-  assert.equal(shipping.mock.callCount(), 0);
 });
 
 test("a retry library around a step is warned at its first refused call", async (t) => {

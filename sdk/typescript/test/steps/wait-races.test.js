@@ -2,7 +2,7 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { Reject } from "querator";
-import { processWarnings, until } from "../support.js";
+import { processWarnings } from "../support.js";
 import { deployable } from "../worlds.js";
 
 const approval = (item) => item.waitFor("approval");
@@ -92,13 +92,6 @@ test("a pool that a rejection ends early still compensates", async (t) => {
     }
   });
   assert.deepEqual([state, undo.mock.callCount()], ["completed", 1]);
-});
-
-test("the earlier modes only warn of a race with a wait", async (t) => {
-  const [{ deploy }, warnings] = [await deployable({}, true), processWarnings(t)];
-  const work = (item) => Promise.race([item.waitFor("consent"), deadline(item)]);
-  assert.equal((await deploy(work, {}, {}, {})).state, "waiting_for_signal");
-  await until(() => /returned before its wait 'consent'/.test(warnings.join()));
 });
 
 test("a race of async functions that wait keeps its winner, and is logged", async (t) => {

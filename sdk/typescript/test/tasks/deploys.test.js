@@ -2,23 +2,22 @@
 import assert from "node:assert/strict";
 import { once } from "node:events";
 import { test } from "node:test";
-import { Again, QueratorError, Reject, RetryLater, Tasks, TaskWorker, withSchema } from "querator";
+import { Again, QueratorError, Reject, RetryLater, Tasks, TaskWorker } from "querator";
 import { FakeQueue, runItem } from "querator/testing";
 import * as v from "valibot";
 import { z } from "zod";
 import { nodeTest, processWarnings, recorder, until } from "../support.js";
 import { deployable, taskTest } from "../worlds.js";
 
-const define = (options, strict = true) =>
-  new Tasks("shop", { strict, client: new FakeQueue().client }).task("purge", options);
+const define = (options) => new Tasks("shop", { client: new FakeQueue().client }).task("purge", options);
 
-taskTest("a strict worker leaves a job with a new argument", async ({ client, tasks, serve, reaches, warnings }) => {
-  const old = new Tasks(tasks.queue, { client, strict: true }).task("purge", { payload: z.object({ id: z.number() }) });
+taskTest("a worker leaves a job with a new argument", async ({ client, tasks, serve, reaches, warnings }) => {
+  const old = new Tasks(tasks.queue, { client }).task("purge", { payload: z.object({ id: z.number() }) });
   serve(old.handler(() => {}));
   const job = await tasks.task("purge").enqueue({ id: 7, dryRun: true });
   await reaches(job, "scheduled");
   assert.equal((await job.status()).attempts, 0);
-  assert.match(warnings.join(), /does not know these arguments; the job is given back/);
+  assert.match(warnings.join(), /dryRun is unknown.*z.looseObject/);
 });
 
 test("only arguments that a schema ignores are unknown", async () => {
@@ -33,26 +32,19 @@ test("only arguments that a schema ignores are unknown", async () => {
   ]) {
     assert.equal((await runItem(define({ payload }).handler(String), value)).action, action, JSON.stringify(value));
   }
-  assert.throws(() => define({ payload: id }).item({ id: 7, dryRun: true }), /has \["dryRun"\]; remove them/);
-});
-
-test("a strict producer refuses a Date that would arrive as a string", async () => {
-  await assert.rejects(
-    define().enqueue({ rows: [{ at: new Date() }] }),
-    /the Date at "rows\[\].at" arrives as a string/,
+  assert.throws(
+    () => define({ payload: id }).item({ id: 7, dryRun: true }),
+    /dryRun would not arrive.*the schema drops it/,
   );
-  assert.throws(() => define({ payload: z.object({ at: z.any() }) }).outboxRow({ at: new Date() }), /Date at "at"/);
-  await define({ payload: z.object({ at: z.coerce.date() }) }).enqueue({ at: new Date() });
 });
 
-test("without strict, each cause is one warning", async (t) => {
-  const [warnings, purge] = [processWarnings(t), define({ payload: z.object({ id: z.any() }) }, false)];
-  for (const id of [new Date(1), new Date(2)]) {
-    await purge.enqueue({ id });
-    assert.equal((await runItem(purge.handler(String), { id, dryRun: true })).action, "complete");
-  }
-  assert.equal(warnings.length, 2);
-  assert.match(warnings.join(), /would refuse this.*Date.*would give the job back.*dryRun/);
+test("a producer refuses a Date that would arrive as a string", async () => {
+  await assert.rejects(define().enqueue({ rows: [{ at: new Date() }] }), /rows\[\].at would not arrive.*the Date/);
+  assert.throws(
+    () => define({ payload: z.object({ at: z.any() }) }).outboxRow({ at: new Date() }),
+    /at would not arrive/,
+  );
+  await define({ payload: z.object({ at: z.coerce.date() }) }).enqueue({ at: new Date() });
 });
 
 test("a task chooses which errors are retried, and when", async (t) => {
@@ -144,7 +136,7 @@ test("a removed cron causes a warning, and only cron: false pauses it", async ()
   const start = (options) => deploy(new Tasks("shop"), options, (worker) => fake.run(worker));
   const isPaused = () => Boolean(fake.schedules("shop")[0].paused);
   const hourly = { everyMs: 3_600_000, scheduledPayload: { days: 30 } };
-  // This is how version 0.4.0 declared it.
+  // A stored schedule can lack the note.
   await fake.client.putSchedule("shop", { name: "tidy", cron: "@daily", item: { kind: "tidy", payload: {} } });
   assert.deepEqual(await start({}), [["tidy"]]);
 
@@ -216,29 +208,6 @@ test("a loop without a schema cannot erase a field of newer code", async () => {
   }
 });
 
-test("the earlier modes warn of a field that a schema drops", async (t) => {
-  const [warnings, schema] = [processWarnings(t), z.object({ id: z.number() })];
-  assert.equal(
-    (
-      await runItem(
-        withSchema(schema, () => {}),
-        { id: 1, dryRun: true },
-      )
-    ).action,
-    "complete",
-  );
-  assert.equal(
-    (
-      await runItem(
-        new Tasks("q").task("t", { result: schema }).handler(() => ({ id: 1, tax: 2 })),
-        {},
-      )
-    ).action,
-    "complete",
-  );
-  await until(() => /payload leaves out dryRun.*result leaves out tax/.test(warnings.join()));
-});
-
 test("only the function that has added a field to a loop can drop it", async () => {
   const polling = (item) => async (state) => {
     if (state.n === 0) return new Again({ n: 1, cursor: "a" });
@@ -290,28 +259,23 @@ test("a job is given back if a signal that it has taken no longer fits, but a ne
   assert.deepEqual(effects, ["charge", "release"]);
 });
 
-test("a job that has refused a signal finishes its compensation, whichever version began it", async () => {
-  for (const strict of [true, "0.6"]) {
-    const [fake, effects] = [new FakeQueue(), []];
-    const define = (mode) => new Tasks("q", { keepMs: 600_000, client: fake.client, strict: mode }).task("job");
-    const work = async (_, item) => {
-      try {
-        await item.waitFor("approval", { schema: z.boolean() });
-      } catch (error) {
-        if (!(error instanceof Reject)) throw error;
-        await item.once("undo", () => item.once("release", () => effects.push("release")));
-        await item.waitFor("go");
-        await item.once("close", () => effects.push("close"));
-      }
-    };
-    const job = await define(strict).enqueue({});
-    await job.signal("approval", "yes");
-    // Like version 0.6.0, an earlier mode stores no record of the refusal.
-    await fake.run(new TaskWorker([define(strict).handler(work)]), { crashAfterSteps: true });
-    await job.signal("go", true);
-    await fake.run(new TaskWorker([define("0.6").handler(work)]), { crashAfterSteps: true });
-    assert.deepEqual([(await job.status()).state, effects], ["completed", ["release", "close"]]);
-  }
+test("a job that has refused a signal finishes its compensation", async () => {
+  const [{ job, deploy }, effects] = [await deployable(), []];
+  const work = async (item) => {
+    try {
+      await item.waitFor("approval", { schema: z.boolean() });
+    } catch (error) {
+      if (!(error instanceof Reject)) throw error;
+      await item.once("undo", () => item.once("release", () => effects.push("release")));
+      await item.waitFor("go");
+      await item.once("close", () => effects.push("close"));
+    }
+  };
+  await job.signal("approval", "yes");
+  await deploy(work, {}, {}, { crashAfterSteps: true });
+  await job.signal("go", true);
+  const { state } = await deploy(work, {}, {}, { crashAfterSteps: true });
+  assert.deepEqual([state, effects], ["completed", ["release", "close"]]);
 });
 
 for (const [name, compensate] of Object.entries({
@@ -332,7 +296,6 @@ for (const [name, compensate] of Object.entries({
       item.waitFor("approval", { schema: z.boolean() }).catch(() => compensate(item, notify, isFirstRun));
     await job.signal("approval", "yes");
     const { records } = await deploy(work(true), {}, {}, { forMs: 1000 });
-    // These are the records that version 0.6.0 leaves.
     assert.ok("notify" in records);
     assert.doesNotMatch(Object.keys(records).join(), /querator:(accepted|refused)/);
     await job.signal("corrected", true);
@@ -342,18 +305,11 @@ for (const [name, compensate] of Object.entries({
 }
 
 test("a worker only warns of a changed schema if the job has no record that its signal has fitted", async (t) => {
-  const [fake, warnings] = [new FakeQueue(), processWarnings(t)];
-  const define = (strict) => new Tasks("q", { keepMs: 600_000, client: fake.client, strict }).task("job");
-  const order = (schema) => async (_, item) => {
-    await item.waitFor("approval", { schema });
-    await item.once("charge", () => {});
-    await item.waitFor("shipped");
-  };
-  const job = await define(true).enqueue({});
+  const [{ client, job, deploy }, warnings] = [await deployable(), processWarnings(t)];
   await job.signal("approval", "yes");
-  await fake.run(new TaskWorker([define(true).handler(order(z.string()))]));
-  await job.signal("shipped", true);
-  await fake.run(new TaskWorker([define("0.6").handler(order(z.boolean()))]));
-  assert.equal((await job.status()).state, "dead");
+  await client.call("queue.checkpoint", { queue_name: "q", id: job.id, name: "charge", value: "null" });
+  const order = (item) =>
+    item.waitFor("approval", { schema: z.boolean() }).then(() => item.once("charge", assert.fail));
+  assert.equal((await deploy(order, {}, {}, {})).state, "dead");
   assert.match(warnings.join(), /a signal does not fit its schema/);
 });

@@ -34,12 +34,15 @@ for (const reason of ["rejected", "attempts", "cancelled"]) {
           throw reason === "rejected" ? new Reject("no money") : new Error("no money");
         });
       }),
-      order.onFailure(async (failed, item) => {
-        seen.push([failed.id, failed.reason, failed.error.includes("no money"), failed.payload]);
-        seen.push([failed.saved("reserve"), failed.saved("charge", "no value")]);
-        seen.push([failed.finished("mail"), failed.finished("charge"), failed.stepKey("charge")]);
-        seen.push([item.kind, item.parent, item.tenant, item.group, await item.saved("reserve", null)]);
-      }),
+      order.onFailure(
+        async (failed, item) => {
+          seen.push([failed.id, failed.reason, failed.error.includes("no money"), failed.payload]);
+          seen.push([failed.saved("reserve"), failed.saved("charge", "no value")]);
+          seen.push([failed.finished("mail"), failed.finished("charge"), failed.stepKey("charge")]);
+          seen.push([item.kind, item.parent, item.tenant, item.group, await item.saved("reserve", null)]);
+        },
+        { final: false },
+      ),
     );
     const job = await order.enqueue({ at: new Date(0) }, { tenant: "acme", group: "g" });
     if (reason === "cancelled") {
@@ -104,10 +107,13 @@ bothTest("a handler whose failed job was restarted gets no fallbacks", async (wo
       await item.once("reserve", () => 1);
       throw new Reject("a bug");
     }),
-    order.onFailure((failed) => {
-      if (broken) throw new Reject("a bug");
-      failed.saved("reserve", null);
-    }),
+    order.onFailure(
+      (failed) => {
+        if (broken) throw new Reject("a bug");
+        failed.saved("reserve", null);
+      },
+      { final: false },
+    ),
   );
   const job = await order.enqueue({});
   await dies(reaches, job);
@@ -145,10 +151,13 @@ bothTest("a handler runs for arguments that do not fit", async ({ client, tasks,
   const seen = [];
   serve(
     order.handler(() => {}),
-    order.onFailure((failed, item) => {
-      seen.push(String(item.data));
-      return failed.payload;
-    }),
+    order.onFailure(
+      (failed, item) => {
+        seen.push(String(item.data));
+        return failed.payload;
+      },
+      { final: false },
+    ),
   );
   const payloads = ['{"number":"x"}', "{"];
   const ready = await order.enqueue({ number: 1 });
@@ -177,7 +186,9 @@ bothTest("a handler finds the state of a loop and the steps of its last round", 
   };
   serve(
     order.handler((_, item) => item.loop("seats", book(item), 0)),
-    order.onFailure(({ saved, finished }) => (seen = [saved("seats"), finished("seats"), saved("seat")])),
+    order.onFailure(({ saved, finished }) => (seen = [saved("seats"), finished("seats"), saved("seat")]), {
+      final: false,
+    }),
   );
   const job = await order.enqueue({});
 
@@ -194,7 +205,9 @@ test("a fake runs the handlers of expired jobs and cancelled parts through repla
   const worker = new TaskWorker([
     order.handler((_, item) => item.gather("parts", [part.item({}, { group: "g" })])),
     part.handler((_, item) => item.once("reserve", () => 1).then(() => item.waitFor("never"))),
-    part.onFailure((failed, item) => item.once(`undo-${failed.saved("reserve")}`, () => seen.push(failed.reason))),
+    part.onFailure((failed, item) => item.once(`undo-${failed.saved("reserve")}`, () => seen.push(failed.reason)), {
+      final: false,
+    }),
   ]);
   const run = (forMs) => fake.run(worker, { forMs, compareReplays: true });
   const job = await order.enqueue({});
@@ -212,17 +225,23 @@ test("a fake runs the handlers of expired jobs and cancelled parts through repla
 
 test("mistakes in a definition are refused", async () => {
   const order = new Tasks("shop").task("order");
-  const handler = order.onFailure(() => {});
+  const handler = order.onFailure(() => {}, { final: false });
 
+  for (const options of [undefined, {}, { final: "true" }]) {
+    assert.throws(
+      () => order.onFailure(String, options),
+      /final: true } if it undoes steps.*final: false } if it undoes nothing/,
+    );
+  }
   assert.throws(() => order.onFailure({ final: true }, () => {}), /must be a function/);
   assert.throws(() => order.onFailure(() => {}, { finale: true }), /unknown option 'finale'/);
-  assert.throws(() => new TaskWorker([handler, order.onFailure(() => {})]), /already has a handler/);
+  assert.throws(() => new TaskWorker([handler, order.onFailure(() => {}, { final: false })]), /already has a handler/);
   assert.match((await runItem(handler, {})).error, /names no failed job/);
   await assert.rejects(new FakeQueue().run(new TaskWorker([handler])), /cannot register the failure handlers .*keep/);
 });
 
 nodeTest("a worker does not start in a queue without keepMs", async ({ client, queue }) => {
-  const handler = new Tasks(queue, { client }).task("order").onFailure(() => {});
+  const handler = new Tasks(queue, { client }).task("order").onFailure(() => {}, { final: false });
 
   await assert.rejects(new TaskWorker([handler], { signals: false }).run(), /cannot register the failure .*keep/);
 });
@@ -245,7 +264,7 @@ test("a worker writes only the handlers that differ, and fails if it cannot", as
 test("a worker refuses a forgotten handler, but only warns if the queue has it", async () => {
   const [fake, logger] = [new FakeQueue(), recorder()];
   const [newer, older] = [0, 1].map(() => new Tasks("shop", { keepMs: HOUR_MS }).task("order"));
-  const forgotten = newer.onFailure(() => {});
+  const forgotten = newer.onFailure(() => {}, { final: false });
   const start = (...handlers) => fake.run(new TaskWorker(handlers, { logger }));
 
   await assert.rejects(start(newer.handler(() => {})), /pass the result of onFailure/);
@@ -295,7 +314,9 @@ bothTest("the key of a step in a loop needs the name of that loop", async ({ tas
   };
   serve(
     order.handler((_, item) => item.loop("seats", book(item), 0)),
-    order.onFailure(({ stepKey }) => keys.push(stepKey("seat", { loop: "seats" })) && stepKey("seat")),
+    order.onFailure(({ stepKey }) => keys.push(stepKey("seat", { loop: "seats" })) && stepKey("seat"), {
+      final: false,
+    }),
   );
   const job = await order.enqueue({});
 
@@ -309,7 +330,7 @@ bothTest("the key of a step in a loop needs the name of that loop", async ({ tas
 
 nodeTest("a worker registers again when its queue is back", async ({ client, queue }) => {
   const logger = recorder();
-  const handler = new Tasks(queue, { client, keepMs: HOUR_MS }).task("order").onFailure(() => {});
+  const handler = new Tasks(queue, { client, keepMs: HOUR_MS }).task("order").onFailure(() => {}, { final: false });
   const worker = new TaskWorker([handler], { logger, signals: false });
   const hasHandler = async () => (await client.call("queues.info", { queue_name: queue })).failure_handlers?.length;
   const running = worker.run();

@@ -92,7 +92,7 @@ test("a payload that does not fit reaches no handler, and the others are decoded
     const seen = [];
     const schema = (value) => (seen.push(value.n), parse(value));
 
-    const { calls, verdicts } = await calling(throwsFor({ 5: new Error("bad") }), items, { schema, strict: "0.6" });
+    const { calls, verdicts } = await calling(throwsFor({ 5: new Error("bad") }), items, { schema });
 
     assert.equal(calls, "15 1 5");
     assert.equal(actions(verdicts), "complete reject release release retry");
@@ -149,7 +149,8 @@ test("FakeQueue batches the due jobs by handler, one of each group", async () =>
   await fake.run(worker.handle("a", note).handle("same", note).handle("b", note, { schema: z.string() }));
 
   assert.deepEqual(calls, [[1, 3, 4], [5], ["6"], [2], [7]]);
-  await assert.rejects(fake.client.result("q", unknown.id), /no handler for the kind "c"/);
+  const { state, attempts } = await fake.client.status("q", unknown.id);
+  assert.deepEqual([state, attempts], ["waiting", 0]);
 });
 
 test("a job that is cancelled during a fake batch gets its own signal, and no further call", async () => {

@@ -27,7 +27,7 @@ test("each kind has its handler and its payload type", async () => {
   for (const kind of Object.keys(handlers)) await runItem(handlers, "1970", { kind });
   assert.deepEqual(seen, [1970n, 0, Buffer.from('"1970"')]);
   assert.equal((await runItem(handlers, "x", { kind: "big" })).action, "reject");
-  assert.equal((await runItem(handlers, 1, { kind: "constructor" })).action, "retry");
+  assert.equal((await runItem(handlers, 1, { kind: "constructor" })).action, "release");
 });
 
 test("middleware runs outermost first, and can change the verdict", async () => {

@@ -3,7 +3,7 @@ import assert from "node:assert/strict";
 import { test } from "node:test";
 import { Client, withSchema } from "querator";
 import { FakeQueue } from "querator/testing";
-import { listen, nodeTest, processWarnings, root, runNode, until } from "../support.js";
+import { listen, nodeTest, root, runNode, until } from "../support.js";
 
 test("a replaced global fetch is used until it is restored", async (t) => {
   const { url } = await listen(t, (call, reply) =>
@@ -26,15 +26,18 @@ test("a global fetch that was replaced before the import is used", async (t) => 
   assert.equal(await runNode(t, root, "-e", source).prints(/mock|server/), "mock");
 });
 
-test("values without data are written as JSON writes them, with a warning", async (t) => {
-  const [fake, warnings] = [new FakeQueue(), processWarnings(t)];
-  await fake.client.produce("q", { id: 1, log() {}, tag: Symbol(), args: [undefined, 2] });
-  assert.deepEqual(fake.items("q")[0].payload, { id: 1, args: [null, 2] });
-  assert.match(warnings.join(), /a function is left out \(at 'log'\).*a symbol.*undefined in an array becomes null/);
-  await assert.rejects(
-    fake.client.produce("q", () => 1),
-    /not a function/,
-  );
+test("a value that JSON would leave out is refused, except for a property that is undefined", async () => {
+  const fake = new FakeQueue();
+  for (const [payload, message] of [
+    [() => 1, /not a function/],
+    [{ total() {} }, /not a function \(at 'total'\)/],
+    [{ tag: Symbol() }, /not a symbol/],
+    [[undefined, 2], /not undefined in an array/],
+  ]) {
+    await assert.rejects(fake.client.produce("q", payload), message);
+  }
+  await fake.client.produce("q", { id: 1, note: undefined });
+  assert.deepEqual(fake.items("q"), [{ payload: { id: 1 } }]);
 });
 
 nodeTest("a limit can be Infinity, null or an integer in a string", async ({ client, queue, newQueue }) => {

@@ -22,10 +22,13 @@ has<Job<number>>()(await invoice.enqueue({ order: 17 }, { delayMs: 1 }));
 await new FakeQueue().run(
   new TaskWorker([
     tidy.handler(() => {}),
-    invoice.onFailure((failed) => {
-      has<string>()(failed.payload.currency);
-      has<number | undefined>()(failed.saved<number>("total"));
-    }),
+    invoice.onFailure(
+      (failed) => {
+        has<string>()(failed.payload.currency);
+        has<number | undefined>()(failed.saved<number>("total"));
+      },
+      { final: false },
+    ),
     mail.handler(({ at }) => {
       has<string | undefined>()(at);
       return Promise.resolve({ sentAt: new Date() });
@@ -101,7 +104,7 @@ new Worker("numbers", wrap(String));
 
 const Quote = z.object({ at: z.coerce.date(), rounds: z.number().default(0) });
 type Quote = z.infer<typeof Quote>;
-const quoting = new Tasks("quotes", { strict: "0.6" }).task("quote", { retired: ["coupon"], failureBody: true });
+const quoting = new Tasks("quotes").task("quote", { retired: ["coupon"], failureBody: true });
 quoting.handler(async (_, item) => {
   const quote = await item.once("quote", () => ({ at: new Date() }), { schema: Quote, attempts: 2, retired: ["old"] });
   has<Quote>()(quote);
@@ -124,16 +127,20 @@ quoting.handler(async (_, item) => {
   );
   has<string>()(note);
 });
-quoting.onFailure((failed) => has<Quote | null>()(failed.saved("quote", null, { schema: Quote })));
-quoting.onFailure((failed) => has<number>()(failed.signal<number>("paid", 0)));
+quoting.onFailure((failed) => has<Quote | null>()(failed.saved("quote", null, { schema: Quote })), { final: false });
+quoting.onFailure((failed) => has<number>()(failed.signal<number>("paid", 0)), { final: false });
 declare const caught: unknown, error: Error;
 if (caught instanceof Reject) has<StepFailure | undefined>()(caught.failure);
 if (error instanceof Reject) has<number | undefined>()(error.failure?.status);
-new Worker("plain", { strict: "0.6", inTransaction: () => false });
-// @ts-expect-error -- an unknown version
-new Tasks("quotes", { strict: "0.7" });
+new Worker("plain", { inTransaction: () => false });
+// @ts-expect-error -- there is no such option
+new Tasks("quotes", { strict: true });
+// @ts-expect-error -- final is a required choice
+quoting.onFailure(String, {});
+// @ts-expect-error -- final is a required choice
+quoting.onFailure(String);
 
-// The subclasses and mocks of programs for version 0.5.0 still fit.
+// Subclasses and mocks need not have the members that only the SDK sets.
 class Declined extends Reject {
   failure = "no funds";
 }
@@ -165,7 +172,7 @@ export const mock: Failed<null> = {
   saved: <V>(_: string, fallback?: V) => fallback,
   stepKey: (name) => name,
 };
-quoting.onFailure((failed: Failed) => failed.id);
+quoting.onFailure((failed: Failed) => failed.id, { final: false });
 
 const Click = z.object({ page: z.string() });
 const clicks = new BatchWorker(
@@ -176,7 +183,7 @@ const clicks = new BatchWorker(
     // @ts-expect-error A batch has no steps.
     void events[0].once;
   },
-  { schema: Click, batchSize: 500, strict: "0.6" },
+  { schema: Click, batchSize: 500 },
 ).handle("view", (events) => has<number>()(events[0].payload), { schema: z.number() });
 await new FakeQueue().run(clicks);
 await runBatch((events) => has<string>()(events[0].payload.page), [{ payload: {} }], { schema: Click });

@@ -5,17 +5,15 @@ import { plainToInstance } from "class-transformer";
 import { IsInt, validateSync } from "class-validator";
 import Decimal from "decimal.js";
 import { Again, Done, Reject, Split, Tasks, TaskWorker, withSchema } from "querator";
-import { FakeQueue, runItem } from "querator/testing";
+import { FakeQueue, runBatch, runItem } from "querator/testing";
 import * as v from "valibot";
 import { z } from "zod";
 import { fromGuide } from "../guide.js";
 import { processWarnings, until } from "../support.js";
-import { bothTest, deployable, redrive, strictTest, taskTest } from "../worlds.js";
+import { bothTest, deployable, redrive, taskTest } from "../worlds.js";
 
-const strict = "0.6";
 const SEED = Number(process.env.SEED ?? 1);
-const define = (options, mode = strict) =>
-  new Tasks("q", { strict: mode, client: new FakeQueue().client }).task("t", options);
+const define = (options) => new Tasks("q", { client: new FakeQueue().client }).task("t", options);
 
 class Order {
   state = "paid";
@@ -57,7 +55,7 @@ function generate(seed) {
 }
 
 async function outputOf(handler) {
-  const { output, error } = await runItem(handler, 1, { strict });
+  const { output, error } = await runItem(handler, 1);
   return output ?? Promise.reject(new Error(error));
 }
 
@@ -138,30 +136,21 @@ test("a schema restores dates, decimals and entities in every replay", async () 
   for (const each of seen) assert.deepEqual(each, value);
 });
 
-test("the earlier modes warn once of a value that changes", async (t) => {
-  const warnings = processWarnings(t);
-  const handler = define({}, true).handler((_, item) => item.once("a", () => ({ at: new Date(0) })));
-  for (let n = 0; n < 2; n++) assert.equal((await runItem(handler, {})).output.result.at, "1970-01-01T00:00:00.000Z");
-  assert.match(warnings.join("\n"), /^strict: "0.6" would refuse this: at would not arrive.*schema$/);
-});
-
 test("a validator that copies its input does not hide a new argument", async (t) => {
   const warnings = processWarnings(t);
   class Purge {}
   IsInt()(Purge.prototype, "id");
   const id = z.object({ id: z.number() });
   const migrating = z.preprocess(({ user, ...others }) => ({ id: user, ...others }), id);
-  const action = async (options, payload, mode) =>
-    (await runItem(define(options, mode).handler(String), payload)).action;
+  const action = async (options, payload) => (await runItem(define(options).handler(String), payload)).action;
   for (const payload of [fromGuide("schemaOf", { plainToInstance, validateSync })(Purge), migrating]) {
     assert.equal(await action({ payload }, { id: 7 }), "complete");
     assert.equal(await action({ payload }, { id: "x" }), "reject");
     assert.equal(await action({ payload }, { id: 7, dryRun: true }), "release");
     assert.equal(await action({ payload, retired: ["dryRun"] }, { id: 7, dryRun: true }), "complete");
-    assert.equal(await action({ payload }, { id: 7, dryRun: true }, true), "complete");
   }
   assert.equal(await action({ payload: migrating }, { user: 7 }), "complete");
-  assert.match(warnings.join(), /"0.6" would refuse this.*dryRun is unknown/);
+  assert.match(warnings.join(), /dryRun is unknown/);
 });
 
 test("a renamed argument gives a new job back, and a wrong one rejects it", async (t) => {
@@ -180,9 +169,26 @@ test("a renamed argument gives a new job back, and a wrong one rejects it", asyn
 test("withSchema gives back a job with a new argument", async (t) => {
   processWarnings(t);
   const handler = withSchema(z.object({ id: z.number() }), String);
-  assert.equal((await runItem(handler, { id: 7, dryRun: true }, { strict })).action, "release");
-  assert.equal((await runItem(handler, { id: 7 }, { strict })).action, "complete");
-  assert.equal((await runItem(handler, { id: 7, dryRun: true })).action, "complete");
+  assert.equal((await runItem(handler, { id: 7, dryRun: true })).action, "release");
+  assert.equal((await runItem(handler, { id: 7 })).action, "complete");
+});
+
+test("a schema that keeps unknown fields welcomes them", async () => {
+  const payload = { id: 7, dryRun: true, customer: { name: "Ada", vip: true } };
+  const zod = z.looseObject({ id: z.number(), customer: z.looseObject({ name: z.string() }) });
+  for (const schema of [zod, v.looseObject({ id: v.number() })]) {
+    const task = define({ payload: schema });
+    await task.enqueue(payload);
+    const { output } = await runItem(
+      task.handler((given) => given),
+      payload,
+    );
+    assert.deepEqual(output.result, payload);
+  }
+  for (const schema of [zod, (value) => ({ ...value, id: String(value.id) })]) {
+    assert.equal((await runItem(withSchema(schema, String), payload)).action, "complete");
+    assert.equal((await runBatch(() => {}, [{ payload }], { schema }))[0].action, "complete");
+  }
 });
 
 test("a loop whose state has a renamed or nested unknown field waits for other code", async (t) => {
@@ -238,7 +244,6 @@ taskTest(
       /^the payload does not fit.*coupon/,
     );
   },
-  strict,
 );
 
 bothTest("a failure handler reads signals apart from steps", async ({ tasks, serve, reaches }) => {
@@ -247,7 +252,9 @@ bothTest("a failure handler reads signals apart from steps", async ({ tasks, ser
   await job.signal("paid", 5);
   serve(
     order.handler((_, item) => item.waitFor("late", { timeoutMs: 0 })),
-    order.onFailure(({ signal, saved }) => seen.push(signal("paid"), signal("late", "no"), saved("paid", "no"))),
+    order.onFailure(({ signal, saved }) => seen.push(signal("paid"), signal("late", "no"), saved("paid", "no")), {
+      final: false,
+    }),
   );
   await reaches(job, "dead");
   await until(() => seen.length > 0);
@@ -256,10 +263,12 @@ bothTest("a failure handler reads signals apart from steps", async ({ tasks, ser
 
 test("a failure handler that cannot read the failed job waits for other code", async (t) => {
   const [fake, seen, warnings] = [new FakeQueue(), [], processWarnings(t)];
-  const task = (payload) => new Tasks("q", { strict, keepMs: 1000, client: fake.client }).task("t", { payload });
+  const task = (payload) => new Tasks("q", { keepMs: 1000, client: fake.client }).task("t", { payload });
   const work = (_, item) => item.once("at", () => 0).then(() => Promise.reject(new Reject()));
   const deploy = (order, read) =>
-    fake.run(new TaskWorker([order.handler(work), order.onFailure((failed) => seen.push(read(failed)))]));
+    fake.run(
+      new TaskWorker([order.handler(work), order.onFailure((failed) => seen.push(read(failed)), { final: false })]),
+    );
   await (await task().enqueue({})).signal("approved");
   await deploy(task(), ({ saved }) => saved("at", null, { schema: z.string() }));
   await deploy(task(z.object({ id: z.number() })), ({ payload }) => payload);
@@ -268,7 +277,7 @@ test("a failure handler that cannot read the failed job waits for other code", a
   assert.match(warnings.join(), /the step 'at' does not fit.*the payload does not fit.*read it with failed.signal/);
 });
 
-strictTest("a handle from an alias refuses a job of another task", async ({ tasks, serve, result }) => {
+bothTest("a handle from an alias refuses a job of another task", async ({ tasks, serve, result }) => {
   const [purge, welcome, ref] = [tasks.task("purge"), tasks.task("welcome"), { alias: "ada" }];
   await welcome.enqueue({}, ref);
   assert.equal((await purge.job({ alias: "other" }).cancel()).state, "gone");
@@ -285,7 +294,7 @@ strictTest("a handle from an alias refuses a job of another task", async ({ task
 test("a step whose value does not fit its schema does not run again after a resume", async (t) => {
   for (const wrong of [z.object({ id: z.string() }), z.object({})]) {
     const [fake, charge] = [new FakeQueue(), t.mock.fn(() => ({ id: 7 }))];
-    const task = new Tasks("q", { strict, keepMs: 1000, client: fake.client }).task("t");
+    const task = new Tasks("q", { keepMs: 1000, client: fake.client }).task("t");
     const deploy = (schema) =>
       fake.run(new TaskWorker([task.handler((_, item) => item.once("charge", charge, { schema }))]));
     const job = await task.enqueue({});

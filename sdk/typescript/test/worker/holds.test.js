@@ -16,34 +16,30 @@ const failing = (error) => () => Promise.reject(error);
 const besideHold = (item, error, options) =>
   Promise.all([item.once("a", failing(error), options), item.once("b", hold, options)]);
 
-for (const strict of [false, "0.6"]) {
-  test(`a step's hold reaches the node (strict: ${strict})`, async (t) => {
-    processWarnings(t);
-    for (const options of [{}, { attempts: 1 }, { attempts: 3 }]) {
-      for (const handler of [
-        (item) => item.once("a", hold, options),
-        (item) => item.once("outer", () => item.once("inner", hold, options), { attempts: 2 }),
-        (item) => item.loop("pages", () => item.once("a", hold, options), 0),
-        (item) => besideHold(item, new GiveBack(5), options),
-        (item) => besideHold(item, new GiveBack(5000, { hold: true }), options),
-      ]) {
-        const task = new Tasks("q", { strict })
-          .task("t", { maxAttempts: 1, retryOn: [] })
-          .handler((_, item) => handler(item));
-        const verdicts = [await runItem(handler, {}, { strict }), await runItem(task, {})];
-        assert.deepEqual(verdicts, Array(2).fill({ action: "release", delayMs: 60_000, hold: true }), String(handler));
-      }
+test("a step's hold reaches the node", async (t) => {
+  processWarnings(t);
+  for (const options of [{}, { attempts: 1 }, { attempts: 3 }]) {
+    for (const handler of [
+      (item) => item.once("a", hold, options),
+      (item) => item.once("outer", () => item.once("inner", hold, options), { attempts: 2 }),
+      (item) => item.loop("pages", () => item.once("a", hold, options), 0),
+      (item) => besideHold(item, new GiveBack(5), options),
+      (item) => besideHold(item, new GiveBack(5000, { hold: true }), options),
+    ]) {
+      const task = new Tasks("q").task("t", { maxAttempts: 1, retryOn: [] }).handler((_, item) => handler(item));
+      const verdicts = [await runItem(handler, {}), await runItem(task, {})];
+      assert.deepEqual(verdicts, Array(2).fill({ action: "release", delayMs: 60_000, hold: true }), String(handler));
     }
-  });
-}
+  }
+});
 
 test("the longer delay of a concurrent step applies only to the item", async () => {
-  const verdict = await runItem((item) => besideHold(item, new GiveBack(600_000)), {}, { strict: "0.6" });
+  const verdict = await runItem((item) => besideHold(item, new GiveBack(600_000)), {});
   assert.deepEqual([verdict.delayMs, holdMsOf(verdict)], [600_000, 60_000]);
 });
 
 test("a concurrent step's failure still counts as an attempt", async () => {
-  assert.equal((await runItem((item) => besideHold(item, new RetryLater(5)), {}, { strict: "0.6" })).action, "retry");
+  assert.equal((await runItem((item) => besideHold(item, new RetryLater(5)), {})).action, "retry");
 });
 
 /** The item "a" holds its partition. Resolves when `count` items are settled. */

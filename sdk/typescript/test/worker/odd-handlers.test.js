@@ -96,7 +96,7 @@ nodeTest("a forbidden follow-up fails only its own item", async (context) => {
 test("the error says what a result may be", async () => {
   for (const [result, message] of [
     ["é".repeat(35_000), /a result is up to 64 KiB of JSON, but this one has 70002 bytes/],
-    [new Uint8Array(3), /a result is JSON, not an instance of Uint8Array/],
+    [new Uint8Array(3), /the Uint8Array loses|not an instance of Uint8Array/],
   ]) {
     assert.match((await runItem(() => new Done(result), 0)).error, message);
     assert.throws(() => new FakeQueue().setResult("q", result), message);

@@ -10,11 +10,11 @@ import { scripted, settled, start } from "../scripted-node.js";
 import { processWarnings, until } from "../support.js";
 
 const boom = () => new RangeError("boom");
-const task = (handler, options) => new Tasks("q", { strict: "0.6" }).task("t", options).handler(handler);
+const task = (handler, options) => new Tasks("q").task("t", options).handler(handler);
 const RUNNERS = {
   plain: (handler) => runItem(handler, {}),
   middleware: (handler) => runItem(handler, {}, { middleware: [async (_, next) => void (await next())] }),
-  workflow: (handler) => runItem((item) => item.once("a", () => 1).then(handler), {}, { strict: "0.6" }),
+  workflow: (handler) => runItem((item) => item.once("a", () => 1).then(handler), {}),
   task: (handler) => runItem(task(handler), {}),
   taskWithResult: (handler) => runItem(task(handler, { result: z.string() }), {}),
   batch: async (handler) => (await runBatch(handler, [{ payload: {} }]))[0],
@@ -133,16 +133,14 @@ test("what a middleware returns is judged too", async () => {
 
 test("a middleware that returns a step's error keeps the ending of the attempt", async (t) => {
   processWarnings(t);
-  for (const strict of [false, "0.6"]) {
-    for (const layer of RETURNING_MIDDLEWARE) {
-      const actionOf = async (handler) => (await runItem(handler, {}, { strict, middleware: [layer] })).action;
-      const failing = (error, options) => (item) => item.once("a", () => Promise.reject(error), options);
-      assert.equal(await actionOf((item) => item.waitFor("approval")), "split");
-      assert.equal(await actionOf(failing(boom())), "retry");
-      assert.equal(await actionOf(failing(boom(), { attempts: 2 })), strict ? "release" : "retry");
-      assert.equal(await actionOf(failing(new GiveBack(), { attempts: 2 })), "release");
-      if (strict) assert.equal(await actionOf(failing(new GiveBack())), "release");
-    }
+  for (const layer of RETURNING_MIDDLEWARE) {
+    const actionOf = async (handler) => (await runItem(handler, {}, { middleware: [layer] })).action;
+    const failing = (error, options) => (item) => item.once("a", () => Promise.reject(error), options);
+    assert.equal(await actionOf((item) => item.waitFor("approval")), "split");
+    assert.equal(await actionOf(failing(boom())), "retry");
+    assert.equal(await actionOf(failing(boom(), { attempts: 2 })), "release");
+    assert.equal(await actionOf(failing(new GiveBack(), { attempts: 2 })), "release");
+    assert.equal(await actionOf(failing(new GiveBack())), "release");
   }
 });
 
@@ -192,19 +190,14 @@ test("a batch is split for a returned failure, but not for unfinished work", asy
 
 test("the settled results of steps keep the ending of their attempt", async (t) => {
   processWarnings(t);
-  for (const strict of [false, "0.6"]) {
-    const actionOf = async (call) => (await runItem((item) => Promise.allSettled([call(item)]), {}, { strict })).action;
-    assert.equal(await actionOf((item) => item.waitFor("approval")), "split");
-    assert.equal(await actionOf((item) => item.once("a", () => Promise.reject(boom()))), "retry");
-    assert.equal(
-      await actionOf((item) => item.once("a", () => Promise.reject(new GiveBack()), { attempts: 2 })),
-      "release",
-    );
-    assert.equal(
-      await actionOf((item) => item.once("a", () => Promise.allSettled([Promise.reject(boom())]))),
-      "reject",
-    );
-  }
+  const actionOf = async (call) => (await runItem((item) => Promise.allSettled([call(item)]), {})).action;
+  assert.equal(await actionOf((item) => item.waitFor("approval")), "split");
+  assert.equal(await actionOf((item) => item.once("a", () => Promise.reject(boom()))), "retry");
+  assert.equal(
+    await actionOf((item) => item.once("a", () => Promise.reject(new GiveBack()), { attempts: 2 })),
+    "release",
+  );
+  assert.equal(await actionOf((item) => item.once("a", () => Promise.allSettled([Promise.reject(boom())]))), "reject");
 });
 
 test("a worker reports and logs both mistakes", async (t) => {

@@ -1,6 +1,7 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { Worker } from "querator";
+import { BatchWorker, Worker } from "querator";
+import { runItem } from "querator/testing";
 import { nodeTest, tapped, until } from "../support.js";
 
 const items = (count) => Array(count).fill({ payload: 1 });
@@ -98,4 +99,21 @@ test("refuses to start while a queue has no handler", async () => {
   await worker.stop(); // A worker that passes the check then returns without calling a node.
   await assert.rejects(worker.run(), { name: "TypeError", message: /no handler for \["b"\]/ });
   await worker.handle("x", () => {}, { queue: "b" }).run();
+});
+
+for (const [Type, options] of [
+  [Worker, {}],
+  [BatchWorker, { batchSize: 1 }],
+]) {
+  nodeTest(`a ${Type.name} gives back an item of an unknown kind, and uses no attempt`, async ({ client, queue }) => {
+    const { id } = await client.produce(queue, 1, { kind: "new" });
+    const worker = new Type(queue, { old: assert.fail }, { client, signals: false, logger: { warn() {} }, ...options });
+    void worker.run();
+    await until(() => worker.counts.released + worker.counts.retried > 0).finally(() => worker.stop(0));
+    assert.deepEqual([await client.phase(queue, id), (await client.status(queue, id)).attempts], ["delayed", 0]);
+  });
+}
+
+test("runItem gives back an item of an unknown kind", async () => {
+  assert.deepEqual(await runItem({ old: assert.fail }, 1, { kind: "new" }), { action: "release", delayMs: 30_000 });
 });

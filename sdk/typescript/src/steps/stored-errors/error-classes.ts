@@ -1,17 +1,15 @@
 // Finds the class of a stored error among the code that is loaded.
 //
-// JavaScript cannot look up a class by its name. A process knows the built-in classes, and those whose errors it has
-// stored. It learns any other class when the handler asks for it, as in `error instanceof CardError`.
+// JavaScript cannot look up a class by its name. A process knows only the built-in classes. A copy gets any other
+// class when the handler asks for it, as in `error instanceof CardError`.
 import { createHash } from "node:crypto";
 import { chainOf } from "../../base/objects.js";
 
-const KNOWN_MAX = 1000;
 const MINIFIED_NAME_MAX = 3;
 const BUILT_IN = [Error, TypeError, RangeError, SyntaxError, ReferenceError, URIError, AggregateError, DOMException];
 
 /** Prototypes by their lineage. */
-const known = new Map<string, object>(BUILT_IN.map(({ prototype }) => [lineageOf(prototype), prototype]));
-const builtIn = new Set(known.keys());
+const builtIn = new Map<string, object>(BUILT_IN.map(({ prototype }) => [lineageOf(prototype), prototype]));
 /** The lineage of the error that each copy stands for. */
 const originals = new WeakMap<object, string>();
 let hasExtendedInstanceOf = false;
@@ -26,18 +24,10 @@ function lineageOf(prototype: object | null): string {
   }, "");
 }
 
-/** Returns the lineage of an error's class, and remembers that class. */
-export function noteClass(error: object): string {
-  const prototype = Object.getPrototypeOf(error) as object;
-  const lineage = lineageOf(prototype);
-  if (known.size < KNOWN_MAX && !builtIn.has(lineage)) known.set(lineage, prototype);
-  return lineage;
-}
-
-/** Gives a copy the nearest known class. No constructor runs. */
+/** Gives a copy the nearest built-in class. No constructor runs. */
 export function restoreClass(copy: Error, lineage: string): void {
   originals.set(copy, lineage);
-  for (const [candidate, prototype] of known) adopt(copy, candidate, prototype);
+  for (const [candidate, prototype] of builtIn) adopt(copy, candidate, prototype);
   if (!builtIn.has(lineage) && !hasExtendedInstanceOf) extendInstanceOf();
 }
 

@@ -1,5 +1,4 @@
 import { types } from "node:util";
-import { maskFor, type Mask } from "../../base/credentials.js";
 import { aboutJob, type Warn } from "../../base/log.js";
 import type { QueueLeaseItem } from "../../base/messages.js";
 import { Done, Split } from "../../base/outputs.js";
@@ -91,7 +90,6 @@ export class BatchRunner {
   /** Identifies the span of the latest call. */
   traceparent?: string;
   readonly #route: Route | undefined;
-  readonly #mask: Mask;
   /** The decoded payloads that no handler has got yet, by index. A payload can be `undefined`, so the others are holes. */
   #payloads: unknown[] = [];
   readonly #failures = new Map<number, Ending["failure"]>();
@@ -106,7 +104,6 @@ export class BatchRunner {
     private readonly warn: Warn,
   ) {
     this.#route = router.find({ queue: batch.queue, kind: batch.items[0]?.kind ?? "" });
-    this.#mask = maskFor(router.rulesOf(this.#route).strict);
   }
 
   /** The error that has decided this item's outcome, if there is one. */
@@ -167,7 +164,7 @@ export class BatchRunner {
   #invoke(entries: Entry[]): Promise<void> {
     const { queue, items } = this.batch;
     const links = linksOf(entries.map(({ index }) => items[index]!));
-    const operation = { queue, type: "process", parent: {}, links, count: entries.length, mask: this.#mask } as const;
+    const operation = { queue, type: "process", parent: {}, links, count: entries.length } as const;
     return observe(this.settings.url, operation, async (trace) => {
       this.traceparent = trace.traceparent;
       const handler = this.#route!.handler as unknown as BatchHandler;
@@ -199,16 +196,15 @@ export class BatchRunner {
     return { type: "failed", outcome: { verdict: outcome.verdict } };
   }
 
-  #unknownKind({ index, item }: Entry): ItemOutcome {
+  #unknownKind({ item }: Entry): ItemOutcome {
     const delayMs = this.settings.unknownKindDelayMs;
-    if (delayMs === undefined) return this.#blame(index, this.router.noHandler(item));
     return { verdict: { action: "release", delayMs }, warning: { message: UNKNOWN_KIND, values: { kind: item.kind } } };
   }
 
   #undecodable(index: number, thrown: unknown): ItemOutcome {
     const outcome = this.#blame(index, thrown);
     if (!attempt(() => thrown instanceof UnknownArguments)) return outcome;
-    const verdict = { ...outcome.verdict, delayMs: this.settings.unknownKindDelayMs ?? outcome.verdict.delayMs };
+    const verdict = { ...outcome.verdict, delayMs: this.settings.unknownKindDelayMs };
     return { verdict, warning: { message: unreadableWarning(thrown as UnknownArguments) } };
   }
 
@@ -219,7 +215,7 @@ export class BatchRunner {
   }
 
   #judge(thrown: unknown): { outcome: ItemOutcome; failure: NonNullable<Ending["failure"]> } {
-    const { result, failure } = endingOf(verdictOf(thrown, this.#mask), thrown, this.settings);
+    const { result, failure } = endingOf(verdictOf(thrown), thrown, this.settings);
     const message = result.verdict.action === "reject" ? "item rejected" : !failure.requested && "handler failed";
     const warning = message ? { message, values: { error: failure.text } } : undefined;
     return { outcome: { verdict: result.verdict, warning }, failure };

@@ -43,7 +43,7 @@ export class BatchWorker<T = unknown> {
     const options = third ?? (second as BatchWorkerOptions<T>);
     const plan = (this.#plan = batchPlanOf(typeof queues === "string" ? [queues] : queues, options));
     const settings = (this.#settings = executionSettingsOf(plan, options));
-    const router = (this.#router = new Router(undefined, [], { strict: options.strict }));
+    const router = (this.#router = new Router(undefined));
     this.#schema = options.schema;
     this.#slots = new Slots(plan.slotMemory);
     this.#life = new Lifecycle(plan, options, {
@@ -58,7 +58,7 @@ export class BatchWorker<T = unknown> {
     });
     this[INTERNALS] = {
       router,
-      accepts: (item) => plan.queues.includes(item.queue) && !(settings.unknownKindDelayMs && !router.find(item)),
+      accepts: (item) => plan.queues.includes(item.queue) && router.find(item) !== undefined,
       warn: this.#life.warn,
       batches: { size: options.batchSize, settings },
     };

@@ -2,7 +2,6 @@ import { fork, type ChildProcess } from "node:child_process";
 import { randomUUID } from "node:crypto";
 import type { Socket } from "node:net";
 import { fileURLToPath } from "node:url";
-import { maskFor } from "../../base/credentials.js";
 import { atMost } from "../../base/durations.js";
 import { aboutJob, type Log } from "../../base/log.js";
 import { isObject } from "../../base/objects.js";
@@ -240,8 +239,7 @@ export class Child {
     if (interrupted) return { result: { ...NOT_STARTED.result, stack: stackTraces ? this.#evidence.stack : "" } };
     const thrown = this.#exitError("the job's process");
     const route = routeOf(this.routes!, queue, item.kind);
-    const mask = maskFor(route?.strict);
-    const details = thrown.cause === undefined ? "" : withStackTrace(`\n${describe(thrown.cause, mask)}`, thrown.cause);
+    const details = thrown.cause === undefined ? "" : withStackTrace(`\n${describe(thrown.cause)}`, thrown.cause);
     const error = thrown.message + (stackTraces ? details : details.split("\n", 2).join("\n"));
     const verdict = limited({ action: "retry", error }, item.attempts ?? 1, route?.limits);
     return { result: { verdict }, failure: { thrown, text: thrown.message, requested: false } };

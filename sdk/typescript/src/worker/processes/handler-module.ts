@@ -57,7 +57,7 @@ function codeOf(error: unknown): string | undefined {
 
 /** Throws if the module lacks a handler or middleware that the worker was given, since that would silently not run. */
 export function routerOf({ handlers, middleware = [], inTransaction }: HandlerModule, settings: ChildSettings): Router {
-  const { module, routes, middlewareCount, strict, failureBody } = settings;
+  const { module, routes, middlewareCount, failureBody } = settings;
   if (settings.checksTransactions && !inTransaction) {
     throw new TypeError(`inTransaction runs in the child processes, so ${module} must export it under that name`);
   }
@@ -70,7 +70,7 @@ export function routerOf({ handlers, middleware = [], inTransaction }: HandlerMo
     if (found.length === 0) throw new TypeError(`the 'handlers' of ${module} lack the worker's handler for '${kind}'`);
     return found;
   });
-  const router = new Router(undefined, middleware, { strict, failureBody, inTransaction });
+  const router = new Router(undefined, middleware, { failureBody, inTransaction });
   for (const { kind, handler, queue } of routes.length > 0 ? wanted : exported) router.add(kind, handler, queue);
   router.checkServes(settings.queues);
   return router;

@@ -1,6 +1,6 @@
 // The messages between a worker and its child processes. They travel as JSON.
 import { QueratorError } from "../../base/errors.js";
-import type { StepRules } from "../../base/strictness.js";
+import type { StepRules } from "../../base/step-rules.js";
 import { describe, isError } from "../../base/verdicts.js";
 import { Cancelled, type CancelReason } from "../../steps/item.js";
 import type { RouteInfo } from "../../steps/retries.js";

@@ -1,4 +1,4 @@
-// Handlers for a child process with the strictness of 0.6.
+// Handlers with steps, for a child process.
 import { AsyncLocalStorage } from "node:async_hooks";
 import { Done } from "querator";
 import * as v from "valibot";

@@ -1,17 +1,14 @@
-// Released workers and today's workers with the strictness of 0.6 read what the others have stored.
+// Previous release: workers of 0.8.0 in each of their modes and today's workers read what the others have stored.
 // bin/check-compatibility builds that SDK, and sets QUERATOR_RELEASED_SDK to its folder.
 import assert from "node:assert/strict";
-import axios from "axios";
 import * as current from "querator";
-import { listen, nodeTest, until, url } from "./support.js";
+import { nodeTest, until, url } from "./support.js";
 
 const released = await import(`${process.env.QUERATOR_RELEASED_SDK}/index.js`);
-// Version 0.5.0 has neither that function nor the strictness of 0.6.
-const LATEST = "inChildProcess" in released ? "0.6" : true;
 const SETTINGS = { keepMs: 600_000, retryDelayMs: 1 };
 const EFFECTS = ["card", "card", "invoice", "poll", "poll", "ship"];
 
-function serve(t, sdk, queue, work, strict = sdk === released ? LATEST : "0.6") {
+function serve(t, sdk, queue, work, strict = sdk === released ? "0.6" : undefined) {
   const tasks = new sdk.Tasks(queue, { client: new sdk.Client(url), strict });
   const handler = tasks.task("order").handler((_, item) => work(item, sdk));
   const worker = new sdk.TaskWorker([handler], { concurrency: 1, signals: false, logger: { warn() {} } });
@@ -20,7 +17,7 @@ function serve(t, sdk, queue, work, strict = sdk === released ? LATEST : "0.6") 
   return worker;
 }
 
-/** Without `attempts`, the handler catches the card's own error, as only the earlier modes allow. */
+/** Without `attempts`, the handler catches the card's own error, as only a released worker can. */
 function saga(effects, attempts, versions = new Set()) {
   return async (item, sdk) => {
     versions.add(sdk);
@@ -36,7 +33,7 @@ function saga(effects, attempts, versions = new Set()) {
 for (const [name, first, second, attempts, expected, strict] of [
   ["a waiting job moves to today's SDK", released, current, 2, EFFECTS],
   ["a waiting job moves back to the release", current, released, 2, EFFECTS],
-  ["a waiting job with a caught error moves to 0.6", released, current, undefined, EFFECTS.slice(1), true],
+  ["a waiting job with a caught error moves to today's SDK", released, current, undefined, EFFECTS.slice(1), true],
 ]) {
   nodeTest(name, async ({ client, newQueue, t }) => {
     const [queue, effects] = [await newQueue(SETTINGS), {}];
@@ -51,7 +48,7 @@ for (const [name, first, second, attempts, expected, strict] of [
   });
 }
 
-nodeTest("released workers and workers of 0.6 share a queue", async ({ client, newQueue, t }) => {
+nodeTest("released workers and today's workers share a queue", async ({ client, newQueue, t }) => {
   const [queue, effects, versions, jobs] = [await newQueue(SETTINGS), {}, new Set(), []];
   for (const sdk of [released, current]) serve(t, sdk, queue, saga(effects, 2, versions));
   await until(async () => jobs.push(await client.produce(queue, {}, { kind: "order" })) >= 10 && versions.size === 2);
@@ -60,20 +57,4 @@ nodeTest("released workers and workers of 0.6 share a queue", async ({ client, n
     await client.result(queue, id);
     assert.deepEqual(effects[id], EFFECTS);
   }
-});
-
-nodeTest("an Axios error that an earlier mode has stored keeps its status", async ({ client, newQueue, t }) => {
-  const [queue, bank] = [await newQueue(SETTINGS), await listen(t, (_, reply) => reply.writeHead(402).end())];
-  const order = async (item) => {
-    const error = await item.once("charge", () => axios.get(bank.url, { proxy: false })).catch((thrown) => thrown);
-    await item.waitFor("go");
-    return [error instanceof axios.AxiosError, error.response?.status];
-  };
-  const { id } = await client.produce(queue, {}, { kind: "order" });
-  const worker = serve(t, released, queue, order, true);
-  await until(async () => (await client.awaitedSignals(queue, id)).includes("go"));
-  await worker.stop();
-  serve(t, current, queue, order);
-  await client.signal(queue, id, "go");
-  assert.deepEqual(await client.result(queue, id), [true, 402]);
 });
