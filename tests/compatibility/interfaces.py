@@ -2,19 +2,27 @@
 
 import json
 import re
+from collections.abc import Iterator
 from pathlib import Path
+from xml.etree import ElementTree
 
 import griffe
 
-from workspace import CURRENT_JAR, HERE, JAVA, ROOT, Release, libraries, require_none, run
+from breaks import require_intended
+from workspace import CURRENT_JAR, HERE, JAVA, ROOT, WORK, CheckFailed, Release, libraries, run
 
 BUF = "@bufbuild/buf@1.76.0"
+BUF_FOUND_BREAKS = 100
 
 # Users generate code from the API's schema. Between nodes, only the encoding matters.
 BUF_RULES = {"client/src/main/proto": "FILE", "node/src/main/proto": "WIRE"}
 
+# With these words, the comment of a public Java class or of a package says that programs must not use it.
+DECLARED_INTERNAL = re.compile("not part of the API|may change in any release", re.IGNORECASE)
+
 
 def java_api(release: Release) -> str:
+    report = WORK / "japicmp.xml"
     run(
         *(*JAVA, "-cp", release.dependencies("."), "japicmp.JApiCmp"),
         *("--old", f"{libraries(release.jar, 'querator-client')};{release.starter(release.jar)}"),
@@ -23,11 +31,45 @@ def java_api(release: Release) -> str:
         *("--new-classpath", release.starter_class_path(CURRENT_JAR)),
         # Each new Protobuf field adds methods to these interfaces, which only generated classes implement.
         *("--exclude", "io.querator.client.message.*OrBuilder"),
-        "--only-incompatible",
-        "--error-on-binary-incompatibility",
-        "--error-on-source-incompatibility",
+        *("--xml-file", report),
     )
-    return "binary and source compatible"
+    internal = set(_java_internals(release))
+    classes = ElementTree.parse(report).findall("classes/class")
+    if not classes:
+        raise CheckFailed(f"{report} has no classes")
+    breaks: list[str] = []
+    for each in classes:
+        name = each.attrib["fullyQualifiedName"]
+        if internal.isdisjoint({name.partition("$")[0], name.rpartition(".")[0]}):
+            breaks += _java_breaks(name, each)
+    require_intended("java-api", breaks)
+    return f"{len(classes)} classes"
+
+
+def _java_internals(release: Release) -> Iterator[str]:
+    """The names of the packages and top-level classes that the release declares to be internal."""
+    sources = release.sources / "client/src/main/java"
+    for file in sources.rglob("*.java"):
+        comment = " ".join(re.findall(r"(?m)^/// (.*)", file.read_text("utf-8")))
+        if DECLARED_INTERNAL.search(comment):
+            yield ".".join(file.relative_to(sources).with_suffix("").parts).removesuffix(".package-info")
+
+
+def _java_breaks(name: str, element: ElementTree.Element) -> Iterator[str]:
+    """Describes the incompatible changes to a class or a member. A removed class counts as one change."""
+    for change in element.iterfind("compatibilityChanges/compatibilityChange"):
+        if "false" in (change.attrib["binaryCompatible"], change.attrib["sourceCompatible"]):
+            yield f"{name}: {change.attrib['type']}"
+    if element.get("changeStatus") == "REMOVED":
+        return
+    for part in element:
+        if part.tag in ("methods", "constructors", "fields"):
+            for member in part:
+                types = ", ".join(each.attrib["type"] for each in member.iterfind("parameters/parameter"))
+                parameters = "" if part.tag == "fields" else f"({types})"
+                yield from _java_breaks(f"{name}#{member.attrib['name']}{parameters}", member)
+        elif part.tag != "compatibilityChanges":
+            yield from _java_breaks(name, part)
 
 
 def python_api(release: Release) -> str:
@@ -35,9 +77,9 @@ def python_api(release: Release) -> str:
         griffe.load("querator", search_paths=[root / "sdk/python/src"], try_relative_path=False)
         for root in (release.sources, ROOT)
     )
-    breakages = griffe.find_breaking_changes(old, new)
-    require_none([each.explain() for each in breakages if not _is_moved_base(each)])
-    return "no breaking change"
+    breaks = [each.explain() for each in griffe.find_breaking_changes(old, new) if not _is_moved_base(each)]
+    require_intended("python-api", (re.sub(r"\x1b\[\d+m", "", colored) for colored in breaks))
+    return "no unintended break"
 
 
 def _is_moved_base(breakage: griffe.Breakage) -> bool:
@@ -54,26 +96,31 @@ def typescript_api(release: Release) -> str:
         json.loads((package / name).read_text())["exports"]
         for name in ("released-package.json", "package.json")
     )
-    require_none([f"the entry point {entry} was removed" for entry in old.keys() - new.keys()])
+    breaks = [f"the entry point {entry} was removed" for entry in old.keys() - new.keys()]
     files = []
-    for entry in old:
+    for entry in old.keys() & new.keys():
         files += [f"released/{Path(old[entry]['types']).name}", new[entry]["types"]]
-    return run("node", ROOT / "sdk/typescript/tools/compare-declarations.js", *files, cwd=package).strip()
+    tool = ROOT / "sdk/typescript/tools/compare-declarations.js"
+    require_intended("typescript-api", breaks + run("node", tool, *files, cwd=package).splitlines())
+    return "no unintended break"
 
 
 def protobuf(release: Release) -> str:
+    breaks = []
     for folder, rules in BUF_RULES.items():
         config = json.dumps({"version": "v1", "breaking": {"use": [rules]}})
         against = release.sources / folder
-        run("npx", "--yes", BUF, "breaking", ROOT / folder, "--against", against, "--config", config)
-    return "no breaking change in the API or between nodes"
+        command: list[str | Path] = ["npx", "--yes", BUF, "breaking", ROOT / folder, "--against", against]
+        breaks += run(*command, "--config", config, also_ok=BUF_FOUND_BREAKS).splitlines()
+    require_intended("protobuf", breaks)
+    return "no unintended break in the API or between nodes"
 
 
 def commands(release: Release) -> str:
     old, new = _describe_commands(release.jar), _describe_commands(CURRENT_JAR)
     removed = [f"removed or changed: {line}" for line in old - new if " requires " not in line]
     required = [f"new: {line}" for line in new - old if line.partition(" requires ")[0] in old]
-    require_none(removed + required)
+    require_intended("commands", removed + required)
     return f"{len(old)} commands, flags and arguments"
 
 

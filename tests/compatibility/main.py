@@ -10,19 +10,20 @@ from functools import partial
 import interfaces
 import metrics
 import programs
+from breaks import apply_upgrade_steps
 from workspace import CheckFailed, Release
 
 # The slowest checks come first, so that the others run beside them.
 CHECKS = {
-    "python-tests": programs.python_tests,
-    "typescript-tests": programs.typescript_tests,
-    "java-tests": programs.java_tests,
+    "python-examples": programs.python_examples,
+    "typescript-examples": programs.typescript_examples,
     "metrics": metrics.compare,
-    "examples": programs.other_examples,
+    "java-examples": programs.java_examples,
     # Its node must unpack PostgreSQL within a time limit, so it starts after the busiest phase.
     "python-hosts": programs.python_hosts,
     "typescript-hosts": programs.typescript_hosts,
     "python-workflows": programs.python_workflows,
+    "typescript-workflows": programs.typescript_workflows,
     "java-api": interfaces.java_api,
     "typescript-api": interfaces.typescript_api,
     "python-api": interfaces.python_api,
@@ -53,13 +54,13 @@ def passes(release: Release, name: str) -> bool:
 
 
 def main(commit: str, *names: str) -> None:
-    quick = names == ("--quick",)
-    if quick:
+    if names == ("--quick",):
         names = QUICK_CHECKS
     if not CHECKS.keys() >= set(names):
         sys.exit(f"usage: bin/check-compatibility [--quick | CHECK…]; the checks are: {' '.join(CHECKS)}")
     try:
-        release = Release(commit, quick=quick)
+        release = Release(commit)
+        apply_upgrade_steps(release)
     except CheckFailed as error:
         sys.exit(str(error))
     with ProcessPoolExecutor(PARALLEL_CHECKS) as pool:

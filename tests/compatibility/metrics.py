@@ -8,6 +8,7 @@ from zipfile import ZipFile
 
 import httpx
 
+from breaks import is_intended, require_intended
 from workspace import CURRENT_JAR, JAVA, WORK, CheckFailed, Release, require_none, run, running_node
 
 WAIT_SECONDS = 60
@@ -25,8 +26,10 @@ def compare(release: Release) -> str:
     documented -= NEED_SEVERAL_NODES
     old = _reported(release.jar, documented)
     require_none([f"_use_features does not make the release report {name}" for name in documented - old])
-    require_none([f"no longer reported: {fact}" for fact in old - _reported(CURRENT_JAR, old)])
-    require_none([f"no longer defined: {name}" for name in NEED_SEVERAL_NODES if not _is_constant(name)])
+    awaited = {fact for fact in old if not is_intended("metrics", f"no longer reported: {fact}")}
+    missing = [f"no longer reported: {fact}" for fact in old - _reported(CURRENT_JAR, awaited)]
+    undefined = [f"no longer defined: {name}" for name in NEED_SEVERAL_NODES if not _is_constant(name)]
+    require_intended("metrics", missing + undefined)
     return f"{sum(' ' not in fact for fact in old)} metrics with their types and labels"
 
 

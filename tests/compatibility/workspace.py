@@ -13,8 +13,6 @@ from contextlib import contextmanager
 from pathlib import Path
 from zipfile import ZipFile
 
-from moved_modules import update_imports
-
 HERE = Path(__file__).resolve().parent
 ROOT = HERE.parents[1]
 WORK = ROOT / "target/compatibility"
@@ -44,8 +42,8 @@ class CheckFailed(Exception):
     """An incompatibility, or a tool that could not run."""
 
 
-def run(*command: str | Path, cwd: Path = WORK, env: dict[str, str] | None = None) -> str:
-    """Runs a command that must succeed, and returns its standard output."""
+def run(*command: str | Path, cwd: Path = WORK, env: dict[str, str] | None = None, also_ok: int = 0) -> str:
+    """Runs a command that must exit with 0 or with `also_ok`, and returns its standard output."""
     result = subprocess.run(
         command,
         cwd=cwd,
@@ -56,7 +54,7 @@ def run(*command: str | Path, cwd: Path = WORK, env: dict[str, str] | None = Non
         errors="replace",
         timeout=COMMAND_SECONDS_MAX,
     )
-    if result.returncode != 0:
+    if result.returncode not in (0, also_ok):
         raise CheckFailed(f"{result.stdout}{result.stderr}{command[0]} exited with {result.returncode}")
     return result.stdout
 
@@ -128,8 +126,7 @@ def _remove_querator(pom: Path) -> None:
 class Release:
     """The release's node and sources. Slow preparations happen on first use, from any process."""
 
-    def __init__(self, commit: str, *, quick: bool) -> None:
-        self.quick = quick
+    def __init__(self, commit: str) -> None:
         if WORK.exists():
             shutil.rmtree(WORK)
         self.sources = WORK / "release"
@@ -139,8 +136,6 @@ class Release:
             raise CheckFailed(f"this clone has no commit {commit}; run git fetch --unshallow")
         run("git", "archive", "--output", WORK / "release.tar", commit, cwd=ROOT)
         run("tar", "-xf", WORK / "release.tar", cwd=self.sources)
-        for file in self.sources.glob("sdk/python/tests/**/*.py"):
-            update_imports(file)
 
     @property
     def jar(self) -> Path:

@@ -1,4 +1,4 @@
-// compare-declarations.js OLD.d.ts NEW.d.ts [OLD NEW]…: reports the changes that can stop a program from compiling.
+// compare-declarations.js OLD.d.ts NEW.d.ts [OLD NEW]…: prints each change that can stop a program from compiling.
 //
 // TypeScript's own assignability is not enough: it accepts a removed option, and rejects any two copies of a class with
 // private members. This tool therefore walks both types, and tracks who supplies each value. An input comes from the
@@ -150,5 +150,5 @@ for (let i = 0; i < files.length; i += 2) {
 }
 // Classes and functions come first, because they show which types are inputs.
 const problems = pairs.sort((a, b) => isValue(b.old) - isValue(a.old)).flatMap(compareExport);
-console.log(problems.join("\n") || `${pairs.length} exports`);
-process.exitCode = problems.length > 0 || pairs.length === 0 ? 1 : 0;
+if (pairs.length === 0) throw new Error("the old declarations have no exports");
+for (const problem of problems) console.log(problem);
