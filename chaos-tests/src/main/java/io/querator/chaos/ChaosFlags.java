@@ -121,7 +121,7 @@ final class ChaosFlags {
       description =
           "how many orders an application commits or rolls back, each with a job in the outbox, 0 to "
               + "1000000; default 20 a second. The default is 0 with --quick, and where orders are not "
-              + "possible: with --replicated, --upgrade-from, mongodb-emulator or a URL")
+              + "possible: with --replicated, mongodb-emulator or a URL")
   private @Nullable Integer orders;
 
   @Option(
@@ -142,15 +142,15 @@ final class ChaosFlags {
       names = "--sqs",
       negatable = true,
       description =
-          "add SQS clients, which use the AWS SDK. This is the default, except with --quick, "
-              + "--replicated or --upgrade-from")
+          "add SQS clients, which use the AWS SDK. This is the default, except with --quick or "
+              + "--replicated")
   private @Nullable Boolean sqs;
 
   @Option(
       names = "--webhooks",
       paramLabel = "N",
       description =
-          "how many items the cluster pushes to a web server of the run, 0 to 1000000; default 20 a second. The default is 0 with --quick, --replicated, --upgrade-from or --namespaces")
+          "how many items the cluster pushes to a web server of the run, 0 to 1000000; default 20 a second. The default is 0 with --quick, --replicated or --namespaces")
   private @Nullable Integer webhooks;
 
   @Option(
@@ -159,7 +159,7 @@ final class ChaosFlags {
       description =
           "how many reports, pipelines, joins, sagas and events clients start, while worker "
               + "processes are killed, 0 to 200000; default 1 a second. The default is 0 with "
-              + "--quick, --replicated or --upgrade-from")
+              + "--quick or --replicated")
   private @Nullable Integer workflows;
 
   @Option(
@@ -207,8 +207,8 @@ final class ChaosFlags {
       names = "--upgrade-from",
       paramLabel = "RELEASE",
       description =
-          "an older version, which each node runs until it is first stopped: a release such as "
-              + "0.2.0, its commit, or the path of a packaged node")
+          "what each node runs until it is first stopped: the version of the last release, or the "
+              + "path of a packaged node")
   private @Nullable String older;
 
   @Option(
@@ -253,16 +253,16 @@ final class ChaosFlags {
     Path current = requireNonNullElse(jar, root.resolve("node/target/querator.jar"));
     Jars jars = new Jars(older == null ? current : olderJar(root, older), current);
     boolean everything = !quick && load != 0;
-    boolean placesOrders = everything && Options.fitsOrders(storage, jars);
-    boolean pushes = everything && Options.fitsWebhooks(storage, jars, namespaces);
-    boolean newFeatures = everything && Options.fitsNewFeatures(storage, jars);
+    boolean placesOrders = everything && Options.fitsOrders(storage);
+    boolean pushes = everything && Options.fitsWebhooks(storage, namespaces);
+    boolean newFeatures = everything && Options.fitsNewFeatures(storage);
     return new Options(
         storage,
         second,
         nodes,
         time,
         seed,
-        faults == null ? defaultFaults(storage, second, jars) : faults(faults, storage),
+        faults == null ? defaultFaults(storage, second) : faults(faults, storage),
         requireNonNullElse(report, root.resolve("target/chaos/seed-" + seed)),
         jars,
         namespaces,
@@ -286,7 +286,7 @@ final class ChaosFlags {
       return ReleasedJar.of(root, name)
           .orElseThrow(() ->
               new UsageException(
-                  "--upgrade-from needs a release such as 0.2.0 or a jar, not '" + name + "'"));
+                  "--upgrade-from needs the last release or a jar, not '" + name + "'"));
     } catch (IOException e) {
       throw new UncheckedIOException(e);
     } catch (InterruptedException e) {
@@ -295,14 +295,14 @@ final class ChaosFlags {
     }
   }
 
-  private List<FaultKind> defaultFaults(Storage storage, @Nullable Storage second, Jars jars) {
+  private List<FaultKind> defaultFaults(Storage storage, @Nullable Storage second) {
     List<FaultKind> quickFaults = replicated ? replicaFaults(storage) : QUICK_FAULTS;
     return (quick ? quickFaults : FaultKind.all())
         .stream()
             .filter(kind -> !kind.isMistake())
             .filter(kind -> namespaces || !kind.needsNamespaces())
             .filter(kind -> Options.fits(kind, storage, second))
-            .filter(kind -> Options.fitsNodes(kind, jars, namespaces))
+            .filter(kind -> Options.fitsNodes(kind, namespaces))
             .filter(kind -> kind != FaultKind.FILL_RAFT_DISK || SmallDisk.canMount())
             .filter(kind -> kind != FaultKind.SLOW_DISK || SlowDisk.isAvailable())
             .toList();

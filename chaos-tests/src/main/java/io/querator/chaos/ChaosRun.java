@@ -43,15 +43,11 @@ import java.util.stream.Collectors;
 /// One run, from an empty directory to its report.
 public final class ChaosRun {
   private static final Duration WATCH_INTERVAL = Duration.ofMillis(200);
-  private static final int PAGE_ATTEMPTS = 100;
   private static final Duration WARM_UP = Duration.ofSeconds(3);
 
   /// Long enough for each partition to store a new low-water mark, which could hide items that the
   /// promoted standby holds.
   private static final Duration AFTER_LAG = Duration.ofSeconds(12);
-
-  /// The feature level of version 0.2.0, which knows every call that the clients make.
-  private static final int FLOW_CONTROL_LEVEL = 5;
 
   private final Options options;
   private final Processes processes;
@@ -130,7 +126,7 @@ public final class ChaosRun {
     try (Workload workload =
             new Workload(
                 cluster.balancer().uri(),
-                options.mix(options.jars().isMixed() && featureLevel(cluster) < FLOW_CONTROL_LEVEL),
+                options.mix(),
                 options.seed(),
                 history,
                 clock,
@@ -181,7 +177,7 @@ public final class ChaosRun {
             options.singleAttempts() == 0
                 ? null
                 : new SingleAttemptWorkload(
-                    cluster.clientUris(), options.mix(false), history, clock, startedAt);
+                    cluster.clientUris(), options.mix(), history, clock, startedAt);
         Tasks examining = new Tasks();
         Tasks counting = new Tasks()) {
       workload.prepare();
@@ -223,9 +219,6 @@ public final class ChaosRun {
       if (processes.areReal()) {
         counting.start(() -> new Compactions(cluster, history, clock).watch(drained));
         counting.start(() -> new LoadMeter(history, clock).watch(drained));
-      }
-      // Older versions do not report the causes of outages.
-      if (!options.jars().isMixed() && processes.areReal()) {
         examining.start(() -> examiner.watch(outages, end));
       }
       try {
@@ -288,17 +281,6 @@ public final class ChaosRun {
       watcher.recordLosses();
       watcher.recordLastFailovers();
     }
-  }
-
-  private static int featureLevel(Cluster cluster) throws InterruptedException {
-    for (int attempt = 0; attempt < PAGE_ATTEMPTS; attempt++) {
-      int level = cluster.page().map(page -> page.path("feature_level").asInt()).orElse(0);
-      if (level > 0) {
-        return level;
-      }
-      TimeUnit.MILLISECONDS.sleep(WATCH_INTERVAL.toMillis());
-    }
-    throw new IllegalStateException("no node reports the cluster's feature level");
   }
 
   private static void await(Future<?> watching) throws InterruptedException {

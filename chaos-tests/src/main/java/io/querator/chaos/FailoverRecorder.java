@@ -10,10 +10,10 @@ import java.util.function.Consumer;
 
 /// Records the failovers that nodes report in `GET /cluster`.
 ///
-/// A node of 0.7.0 or older, or one that started after the failover, reports its age by the
-/// cluster's clock, which falls behind real time while the leader is slow or missing. So the later
-/// such a report is, the later the failover seems to have begun. That is why every new report is
-/// recorded, including those of a failover that has not ended.
+/// A node that started after the failover reports its age by the cluster's clock, which falls
+/// behind real time while the leader is slow or missing. So the later such a report is, the later
+/// the failover seems to have begun. That is why every new report is recorded, including those of a
+/// failover that has not ended.
 final class FailoverRecorder {
   private static final double NANOS_PER_SECOND = TimeUnit.SECONDS.toNanos(1);
 

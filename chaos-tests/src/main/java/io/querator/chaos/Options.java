@@ -89,9 +89,9 @@ public record Options(
     if (orders < 0 || orders > ORDERS_MAX) {
       throw new UsageException("--orders must be 0 to " + ORDERS_MAX);
     }
-    if (orders > 0 && !fitsOrders(storage, jars)) {
+    if (orders > 0 && !fitsOrders(storage)) {
       throw new UsageException(
-          "--orders needs --storage postgres, mysql, mariadb or mongodb, without --replicated and --upgrade-from");
+          "--orders needs --storage postgres, mysql, mariadb or mongodb, without --replicated");
     }
     if (orders == 0 && !route.equals(OrderRoute.DIRECT)) {
       throw new UsageException("--pgpool and --topic need --orders");
@@ -99,21 +99,25 @@ public record Options(
     if (route.topic() && namespaces) {
       throw new UsageException("--topic cannot be combined with --namespaces");
     }
-    if (sqs && !fitsNewFeatures(storage, jars)) {
-      throw new UsageException("--sqs cannot be combined with --replicated or --upgrade-from");
+    if (sqs && !fitsNewFeatures(storage)) {
+      throw new UsageException("--sqs cannot be combined with --replicated");
     }
     if (webhooks < 0 || webhooks > WEBHOOKS_MAX) {
       throw new UsageException("--webhooks must be 0 to " + WEBHOOKS_MAX);
     }
-    if (webhooks > 0 && !fitsWebhooks(storage, jars, namespaces)) {
-      throw new UsageException(
-          "--webhooks cannot be combined with --replicated, --upgrade-from or --namespaces");
+    if (webhooks > 0 && !fitsWebhooks(storage, namespaces)) {
+      throw new UsageException("--webhooks cannot be combined with --replicated or --namespaces");
     }
-    checkCount("--workflows", workflows, storage, jars);
-    checkCount("--jobs", jobs, storage, jars);
-    checkCount("--sagas", sagas, storage, jars);
-    checkCount("--deletions", deletions, storage, jars);
-    checkCount("--single-attempts", singleAttempts, storage, jars);
+    checkCount("--workflows", workflows, storage);
+    checkCount("--jobs", jobs, storage);
+    checkCount("--sagas", sagas, storage);
+    checkCount("--deletions", deletions, storage);
+    checkCount("--single-attempts", singleAttempts, storage);
+    // Previous release: its nodes lose attempts, and by default delete queues that have items.
+    if (jars.isMixed() && singleAttempts + deletions > 0) {
+      throw new UsageException(
+          "--single-attempts and --deletions cannot be combined with --upgrade-from");
+    }
     for (FaultKind kind : faults) {
       if (kind.needsReplicas() && !(storage instanceof Storage.Replicated)) {
         throw new UsageException(kind.text() + " needs --replicated");
@@ -128,11 +132,8 @@ public record Options(
         throw new UsageException(
             kind.text() + " cannot be combined with --second, --upgrade-from or --load 0");
       }
-      if (!fitsNodes(kind, jars, namespaces)) {
-        throw new UsageException(
-            kind.text()
-                + " cannot be combined with "
-                + (jars.isMixed() ? "--upgrade-from" : "--namespaces"));
+      if (!fitsNodes(kind, namespaces)) {
+        throw new UsageException(kind.text() + " cannot be combined with --namespaces");
       }
       if (!fits(kind, storage, second)) {
         throw new UsageException(kind.text() + " cannot be done to --storage " + storage.text());
@@ -140,12 +141,12 @@ public record Options(
     }
   }
 
-  private static void checkCount(String option, int count, Storage storage, Jars jars) {
+  private static void checkCount(String option, int count, Storage storage) {
     if (count < 0 || count > WORKFLOWS_MAX) {
       throw new UsageException(option + " must be 0 to " + WORKFLOWS_MAX);
     }
-    if (count > 0 && !fitsNewFeatures(storage, jars)) {
-      throw new UsageException(option + " cannot be combined with --replicated or --upgrade-from");
+    if (count > 0 && !fitsNewFeatures(storage)) {
+      throw new UsageException(option + " cannot be combined with --replicated");
     }
   }
 
@@ -154,31 +155,28 @@ public record Options(
     return second == null ? storage.text() : storage.text() + " and " + second.text();
   }
 
-  /// @param firstRelease whether some nodes run version 0.1.0
-  Mix mix(boolean firstRelease) {
-    return new Mix(
-        nodes, loadPercent, firstRelease, jars.isMixed(), storage instanceof Storage.Replicated);
+  Mix mix() {
+    return new Mix(nodes, loadPercent, jars.isMixed(), storage instanceof Storage.Replicated);
   }
 
-  static boolean fitsOrders(Storage storage, Jars jars) {
-    return storage instanceof Storage.Own && storage.isStoppable() && !jars.isMixed();
+  static boolean fitsOrders(Storage storage) {
+    return storage instanceof Storage.Own && storage.isStoppable();
   }
 
   /// Whether a run can have SQS clients, workflows, jobs, sagas, an operator and single attempts.
-  /// Their rules do not allow for lost commits, and older versions do not support them.
-  static boolean fitsNewFeatures(Storage storage, Jars jars) {
-    return !(storage instanceof Storage.Replicated) && !jars.isMixed();
+  /// Their rules do not allow for lost commits.
+  static boolean fitsNewFeatures(Storage storage) {
+    return !(storage instanceof Storage.Replicated);
   }
 
   /// In a namespace, a node cannot reach the run's loopback interface.
-  static boolean fitsWebhooks(Storage storage, Jars jars, boolean namespaces) {
-    return !(storage instanceof Storage.Replicated) && !jars.isMixed() && !namespaces;
+  static boolean fitsWebhooks(Storage storage, boolean namespaces) {
+    return !(storage instanceof Storage.Replicated) && !namespaces;
   }
 
-  /// Older versions do not survive the lasting faults. In a namespace, the run cannot reach a debug
-  /// port on the node's loopback interface.
-  static boolean fitsNodes(FaultKind kind, Jars jars, boolean namespaces) {
-    return !(kind.isLasting() && jars.isMixed()) && !(kind == FaultKind.HANG_SERVICE && namespaces);
+  /// In a namespace, the run cannot reach a debug port on the node's loopback interface.
+  static boolean fitsNodes(FaultKind kind, boolean namespaces) {
+    return kind != FaultKind.HANG_SERVICE || !namespaces;
   }
 
   /// @param realProcesses whether the nodes take JVM options

@@ -31,16 +31,12 @@ final class ChaosIT {
     boolean compactedLate =
         Checker.check(entries).inconclusive().stream()
             .anyMatch(one -> one.lateness().rule() == Rule.THE_RAFT_LOG_IS_COMPACTED);
-    if (!compactedLate && !arguments.contains("--upgrade-from")) {
+    if (!compactedLate) {
       assertThat(report.path("compactions").asInt()).isGreaterThanOrEqualTo(3);
     }
     assertThat(report.path("bursts").asLong()).isPositive();
-    assertThat(report.path("spared").asLong() > 0)
-        .as("strict order has kept items alive")
-        .isEqualTo(!arguments.contains("--upgrade-from"));
-    assertThat(entries.stream().anyMatch(Entry.Scheduled.class::isInstance))
-        .as("schedules have run")
-        .isEqualTo(!arguments.contains("0.1.0"));
+    assertThat(report.path("spared").asLong()).as("strict order has kept items alive").isPositive();
+    assertThat(entries).as("schedules have run").anyMatch(Entry.Scheduled.class::isInstance);
     assertThat(history.resolveSibling("nodes").resolve("n1.log")).content().contains("\"ready\"");
     assertThat(ChaosCommand.passing(List.of("check", history.toString())).get("items"))
         .isEqualTo(report.get("items"));

@@ -88,7 +88,6 @@ class OptionsTest {
                 .filter(kind -> kind != FaultKind.SLOW_DISK || SlowDisk.isAvailable())
                 .filter(kind -> kind != FaultKind.HANG_SERVICE)
                 .toList());
-    assertThat(of("--upgrade-from /old.jar").faults()).isNotEmpty().noneMatch(FaultKind::isLasting);
     assertThat(of("--second mysql").second()).isEqualTo(Storage.Own.MYSQL);
     assertThat(of("--faults unplug-node --namespaces").namespaces()).isTrue();
     assertThat(of("--faults none").faults()).isEmpty();
@@ -105,10 +104,10 @@ class OptionsTest {
   }
 
   @Test
-  void startWorkflowsUnlessTheRunIsQuickReplicatedOrMixed() {
+  void startWorkflowsUnlessTheRunIsQuickOrReplicated() {
     assertThat(of("--quick").workflows()).isZero();
     assertThat(of("--replicated").workflows()).isZero();
-    assertThat(of("--upgrade-from /old.jar").workflows()).isZero();
+    assertThat(of("--upgrade-from /old.jar").workflows()).isPositive();
     assertThat(of("--quick --workflows 7").workflows()).isEqualTo(7);
     assertThatThrownBy(() -> of("--workflows 7 --replicated"))
         .hasMessageContaining("--workflows cannot");
@@ -154,20 +153,19 @@ class OptionsTest {
   }
 
   @Test
-  void addSqsClientsUnlessTheRunIsQuickReplicatedOrMixed() {
+  void addSqsClientsUnlessTheRunIsQuickOrReplicated() {
     assertThat(of("--no-sqs").sqs()).isFalse();
     assertThat(of("--quick").sqs()).isFalse();
     assertThat(of("--replicated").sqs()).isFalse();
-    assertThat(of("--upgrade-from /old.jar").sqs()).isFalse();
     assertThat(of("--quick --sqs").sqs()).isTrue();
     assertThatThrownBy(() -> of("--sqs --replicated")).hasMessageContaining("--sqs cannot");
   }
 
   @Test
-  void refusesToUpgradeFromWhatIsNeitherAReleaseNorAJar() {
-    assertThatThrownBy(() -> Options.of(List.of("--upgrade-from", "0.9"), Path.of(".."), 1))
+  void refusesToUpgradeFromWhatIsNeitherTheLastReleaseNorAJar() {
+    assertThatThrownBy(() -> Options.of(List.of("--upgrade-from", "0.7.0"), Path.of(".."), 1))
         .isInstanceOf(UsageException.class)
-        .hasMessage("--upgrade-from needs a release such as 0.2.0 or a jar, not '0.9'");
+        .hasMessage("--upgrade-from needs the last release or a jar, not '0.7.0'");
   }
 
   @Test
@@ -266,7 +264,8 @@ class OptionsTest {
         "--faults kill-node,",
         "--faults unplug-node",
         "--faults hang-service --namespaces",
-        "--faults lose-folders --upgrade-from /old.jar",
+        "--single-attempts 7 --upgrade-from /old.jar",
+        "--deletions 7 --upgrade-from /old.jar",
         "--what"
       })
   void refuseWhatTheyDoNotKnow(String text) {

@@ -395,8 +395,7 @@ public final class Cluster implements AutoCloseable {
             lossLines.add(new LossLine(name, line));
           }
         };
-    // The older version of an upgrade may not know the property.
-    boolean ages = features.contains(NodeFeature.SMALL_RAFT_FILES) && jar.equals(jars.later());
+    boolean ages = features.contains(NodeFeature.SMALL_RAFT_FILES);
     NodeChild node =
         processes.startNode(
             new Processes.NodeLaunch(

@@ -193,7 +193,7 @@ public enum FaultKind {
     };
   }
 
-  /// Whether it is one of the [LastingFaults], which older versions do not survive.
+  /// Whether it is one of the [LastingFaults].
   public boolean isLasting() {
     return switch (this) {
       case FILL_RAFT_DISK,

@@ -13,7 +13,6 @@ import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashSet;
-import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.PriorityQueue;
 import java.util.Set;
@@ -52,7 +51,6 @@ public final class Injector {
 
   /// The nodes that were started with a clock that was behind, so that their retries do not come
   /// due.
-  private final Set<String> startedBehind = new LinkedHashSet<>();
 
   private boolean anyStartedAhead;
 
@@ -102,7 +100,9 @@ public final class Injector {
     while (!mends.isEmpty()) {
       mend(mends.remove());
     }
-    makeDelayedItemsDue();
+    if (anyStartedAhead) {
+      makeDelayedItemsDue();
+    }
   }
 
   /// @return false if the run is to end, or the step is postponed beyond the end of the plan
@@ -555,11 +555,7 @@ public final class Injector {
         () -> {
           cluster.moveClock(node, millis);
           if (starts) {
-            if (millis < 0) {
-              startedBehind.add(node);
-            } else {
-              anyStartedAhead = true;
-            }
+            anyStartedAhead |= millis > 0;
             cluster.kill(node);
             cluster.start(node);
           }
@@ -568,15 +564,13 @@ public final class Injector {
   }
 
   /// A node that started ahead has stored due times that are an hour away for the other nodes, so
-  /// all nodes then skip that hour. Otherwise only those that started behind need a restart,
-  /// because up to version 0.4.0 a node reads the wall clock only at its start.
+  /// all nodes then skip that hour.
   private void makeDelayedItemsDue() throws IOException, InterruptedException {
-    for (String node : anyStartedAhead ? cluster.living() : startedBehind) {
-      progress.accept(
-          "restarting " + node + (anyStartedAhead ? " an hour ahead" : " with the correct time"));
+    for (String node : cluster.living()) {
+      progress.accept("restarting " + node + " an hour ahead");
       long since = clock.getAsLong();
       cluster.kill(node);
-      cluster.moveClock(node, anyStartedAhead ? HOUR_MILLIS : 0);
+      cluster.moveClock(node, HOUR_MILLIS);
       cluster.start(node);
       cluster.moveClock(node, 0); // A node keeps its time when the wall clock goes back.
       record(FaultKind.MOVE_CLOCK.text(), node, since, clock.getAsLong(), false);

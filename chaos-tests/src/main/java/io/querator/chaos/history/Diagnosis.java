@@ -1,7 +1,5 @@
 package io.querator.chaos.history;
 
-import static java.util.Objects.requireNonNullElse;
-
 import java.time.Duration;
 import java.util.List;
 
@@ -33,13 +31,6 @@ public record Diagnosis(
   /// How long a node or failover may be broken before the cluster must report it. A node takes
   /// about 10 s to notice that its service thread hangs.
   public static final Duration BROKEN_FOR = Duration.ofSeconds(20);
-
-  public Diagnosis {
-    // The histories of versions up to 0.6.0 lack these fields.
-    alerts = requireNonNullElse(alerts, List.of());
-    seeds = requireNonNullElse(seeds, List.of());
-    owners = requireNonNullElse(owners, List.of());
-  }
 
   /// @param check the part of `doctor` that reports it, such as `cluster`
   /// @param kind such as `node_hung`, or empty if the finding does not come from a node

@@ -146,7 +146,7 @@ public sealed interface Entry {
   }
 
   /// @param deadline in milliseconds since 1970, as the client was given it
-  /// @param leftNanos the response's `lease_left`, or null if it may come from an older version
+  /// @param leftNanos the response's `lease_left`, or null if it may come from the previous release
   record Leased(String payload, String id, int attempts, long deadline, @Nullable Long leftNanos) {}
 
   /// Payload and id of an item, by the lease that the client has or had.

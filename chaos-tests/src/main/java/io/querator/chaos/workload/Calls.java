@@ -233,6 +233,7 @@ final class Calls {
         item.getId(),
         item.getAttempts(),
         millis(item.getLeaseDeadline()),
+        // Previous release: its nodes can deliver a lease that has run out.
         run.mix().upgrade() ? null : GoDuration.parse(item.getLeaseLeft()).toNanos());
   }
 

@@ -49,17 +49,6 @@ final class Consumer {
       this.percent = percent;
     }
 
-    /// Returns the equivalent for older nodes, which may not support this call.
-    Way known() {
-      return switch (this) {
-        case COMPLETE_EXTENDED -> COMPLETE;
-        case EXTEND_LATE -> FORGET;
-        case RELEASE -> RETRY;
-        case RELEASE_LATER -> RETRY_LATER;
-        case COMPLETE, COMPLETE_TWICE, COMPLETE_LATE, RETRY, RETRY_LATER, DEAD, FORGET -> this;
-      };
-    }
-
     static Way of(int percent) {
       int sum = 0;
       for (Way way : values()) {
@@ -97,10 +86,10 @@ final class Consumer {
     Map<Way, List<QueueLeaseItem>> ways = new EnumMap<>(Way.class);
     for (QueueLeaseItem item : answer.getItemsList()) {
       Way way = Way.of(random.nextInt(100));
-      ways.computeIfAbsent(run.mixed() ? way.known() : way, _ -> new ArrayList<>()).add(item);
+      ways.computeIfAbsent(way, _ -> new ArrayList<>()).add(item);
     }
     int partition = answer.getPartition();
-    boolean next = !run.mixed() && run.goesOn() && random.nextBoolean();
+    boolean next = run.goesOn() && random.nextBoolean();
     List<QueueLeaseItem> completed = next ? taken(ways, Way.COMPLETE) : List.of();
     List<QueueLeaseItem> retried = next ? taken(ways, Way.RETRY) : List.of();
     ways.forEach((way, items) -> settle(queue, partition, way, items));

@@ -4,9 +4,7 @@ package io.querator.chaos.workload;
 ///
 /// @param nodes how many nodes serve them
 /// @param loadPercent of the full rate at which clients add items; 0 if there are no clients
-/// @param firstRelease whether some nodes run version 0.1.0
-/// @param upgrade whether some nodes run an older version, which may lack `strict_order`
+/// @param upgrade whether some nodes run the previous release
 /// @param replicated whether the database has replicas, which adds idle queues and a queue that is
 ///   paused and resumed
-public record Mix(
-    int nodes, int loadPercent, boolean firstRelease, boolean upgrade, boolean replicated) {}
+public record Mix(int nodes, int loadPercent, boolean upgrade, boolean replicated) {}

@@ -33,11 +33,6 @@ record Run(
     pause(millis * 100 / mix.loadPercent());
   }
 
-  /// Whether some nodes are of a version that does not know extend, release, next and delays.
-  boolean mixed() {
-    return mix.firstRelease();
-  }
-
   boolean goesOn() {
     return end.getCount() > 0;
   }
@@ -46,7 +41,7 @@ record Run(
   /// time.
   Due in(long millis) {
     long at = clock.getAsLong() + millis * NANOS_PER_MILLI;
-    return new Due(at, mixed() || millis % 2 == 0 ? null : Duration.ofMillis(millis));
+    return new Due(at, millis % 2 == 0 ? null : Duration.ofMillis(millis));
   }
 
   /// A moment of the run by the wall clock.

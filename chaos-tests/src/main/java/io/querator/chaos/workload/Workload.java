@@ -102,20 +102,16 @@ public final class Workload implements AutoCloseable {
     if (pauses()) {
       create(Queues.PAUSED);
     }
-    if (!run.mixed()) {
-      create(FlowItem.QUEUE);
-      operator.updateQueue(
-          QueueInfo.newBuilder()
-              .setQueueName(FlowItem.QUEUE.name())
-              .setFlow(FlowClient.FLOW)
-              .build());
-      create(Schedules.QUEUE);
-      Schedules.ALL.forEach(operator::putSchedule);
-    }
-    if (!run.mix().upgrade()) {
-      create(FlowItem.STRICT);
-      operator.updateQueue(FlowClient.STRICT_SETTINGS);
-    }
+    create(FlowItem.QUEUE);
+    operator.updateQueue(
+        QueueInfo.newBuilder()
+            .setQueueName(FlowItem.QUEUE.name())
+            .setFlow(FlowClient.FLOW)
+            .build());
+    create(Schedules.QUEUE);
+    Schedules.ALL.forEach(operator::putSchedule);
+    create(FlowItem.STRICT);
+    operator.updateQueue(FlowClient.STRICT_SETTINGS);
     produceOne(0);
   }
 
@@ -135,7 +131,7 @@ public final class Workload implements AutoCloseable {
   }
 
   private boolean pauses() {
-    return run.mix().replicated() && !run.mixed();
+    return run.mix().replicated();
   }
 
   private void create(Entry.Queue queue) {
@@ -172,18 +168,16 @@ public final class Workload implements AutoCloseable {
     for (int i = 0; i < QUITTERS; i++) {
       begin(new Quitter(run, Queues.LEFT, ++clients, random(clients))::work);
     }
-    if (!run.mixed()) {
-      begin(flowClient()::produceForTenants);
-      for (int i = 0; i < GROUP_PRODUCERS; i++) {
-        begin(flowClient()::produceForGroups);
-      }
-      begin(flowClient()::repartition);
-      for (int i = 0; i < DAWDLERS; i++) {
-        begin(flowClient()::dawdle);
-      }
-      for (int i = 0; i < CONSUMERS; i++) {
-        begin(flowClient()::consume);
-      }
+    begin(flowClient()::produceForTenants);
+    for (int i = 0; i < GROUP_PRODUCERS; i++) {
+      begin(flowClient()::produceForGroups);
+    }
+    begin(flowClient()::repartition);
+    for (int i = 0; i < DAWDLERS; i++) {
+      begin(flowClient()::dawdle);
+    }
+    for (int i = 0; i < CONSUMERS; i++) {
+      begin(flowClient()::consume);
     }
     for (Entry.Queue queue : idle) {
       begin(new Sleeper(run, queue, ++clients, random(clients))::work);
@@ -191,12 +185,10 @@ public final class Workload implements AutoCloseable {
     if (pauses()) {
       begin(new Pauser(run, Queues.PAUSED, ++clients)::work);
     }
-    if (!run.mix().upgrade()) {
-      begin(strictClient()::produceForFewGroups);
-      begin(strictClient()::repartition);
-      for (int i = 0; i < STRICT_CONSUMERS; i++) {
-        begin(strictClient()::failOften);
-      }
+    begin(strictClient()::produceForFewGroups);
+    begin(strictClient()::repartition);
+    for (int i = 0; i < STRICT_CONSUMERS; i++) {
+      begin(strictClient()::failOften);
     }
   }
 
@@ -270,12 +262,8 @@ public final class Workload implements AutoCloseable {
       all.add(Queues.PAUSED);
     }
     all.addAll(probes);
-    if (!run.mixed()) {
-      all.add(FlowItem.QUEUE);
-    }
-    if (!run.mix().upgrade()) {
-      all.add(FlowItem.STRICT);
-    }
+    all.add(FlowItem.QUEUE);
+    all.add(FlowItem.STRICT);
     recordRest(all);
     List<Future<?>> drains = new ArrayList<>();
     for (Entry.Queue queue : worked) {
@@ -293,9 +281,7 @@ public final class Workload implements AutoCloseable {
     drain(new Calls(run, ++clients), Queues.DEAD);
     worked.forEach(queue -> run.history().add(new Entry.Drained(queue.name())));
     recordRest(all);
-    if (!run.mixed()) {
-      recordScheduled();
-    }
+    recordScheduled();
     // A last burst runs without faults, because a fault exempts a burst from the check of order.
     burst(operator, 0, random(++clients));
   }
