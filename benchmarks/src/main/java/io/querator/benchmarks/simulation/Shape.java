@@ -2,12 +2,10 @@ package io.querator.benchmarks.simulation;
 
 /// The size and the workload of a simulated cluster.
 ///
-/// @param olderNodes how many of the nodes run version 0.2.0
 /// @param workersPerQueue how many workers wait on each queue
 /// @param itemsPerSecond the load on the whole cluster
 record Shape(
     int nodes,
-    int olderNodes,
     int queues,
     int partitionsPerQueue,
     int workersPerQueue,

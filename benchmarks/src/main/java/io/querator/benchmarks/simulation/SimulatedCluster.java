@@ -4,7 +4,6 @@ import io.querator.cluster.Ownership;
 import io.querator.cluster.OwnershipCommand.Drain;
 import io.querator.cluster.OwnershipCommand.PartitionDefinition;
 import io.querator.cluster.OwnershipList;
-import io.querator.cluster.Release;
 import io.querator.storage.PartitionKey;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -43,7 +42,7 @@ final class SimulatedCluster {
   /// Starts all nodes at once, with an empty table.
   Phase start(Shape shape) {
     for (int i = 0; i < shape.nodes(); i++) {
-      startNode(i < shape.olderNodes() ? Release.V0_2 : Release.CURRENT);
+      startNode();
     }
     until(() -> leader.view().members().size() == shape.nodes());
     for (int i = 0; i < shape.queues(); i++) {
@@ -73,7 +72,7 @@ final class SimulatedCluster {
 
   Phase addNode() {
     environment.takeCosts();
-    startNode(Release.CURRENT);
+    startNode();
     return settle();
   }
 
@@ -96,8 +95,8 @@ final class SimulatedCluster {
     return leader;
   }
 
-  private void startNode(Release release) {
-    SimulatedNode node = new SimulatedNode(environment, leader, started++, release);
+  private void startNode() {
+    SimulatedNode node = new SimulatedNode(environment, leader, started++);
     running.add(node);
     owners.add(node);
     environment.time.after(

@@ -35,7 +35,6 @@ final class SimulatedNode {
   private final SimulatedLeader leader;
   private final NodeId id;
   private final UUID incarnation;
-  private final Release release;
   private final Holdings holdings;
   private final Set<PartitionKey> open = new HashSet<>();
   private OwnershipView view = new OwnershipTable().view();
@@ -48,10 +47,9 @@ final class SimulatedNode {
   private long databaseFreeAt;
   private boolean hung;
 
-  SimulatedNode(Environment environment, SimulatedLeader leader, int number, Release release) {
+  SimulatedNode(Environment environment, SimulatedLeader leader, int number) {
     this.environment = environment;
     this.leader = leader;
-    this.release = release;
     time = environment.time;
     id = new NodeId("querator-" + number);
     incarnation = new UUID(1, number);
@@ -88,7 +86,7 @@ final class SimulatedNode {
     }
     OwnershipList known = view.partitions();
     RenewalCall call = new RenewalCall(renewal(), view.generation(), view.index());
-    byte[] request = (release == Release.CURRENT ? call.knowing(known) : call).encode();
+    byte[] request = call.knowing(known).encode();
     long deadline = time.nanos() + CALL_TIMEOUT.toNanos();
     AtomicBoolean answered = new AtomicBoolean();
     time.after(
@@ -120,8 +118,8 @@ final class SimulatedNode {
         host + ":2319",
         host + ":2330",
         true,
-        release.featureLevel(),
-        release.name(),
+        Release.CURRENT.featureLevel(),
+        Release.CURRENT.name(),
         view.generation(),
         holdings.reports());
   }

@@ -19,12 +19,6 @@ public final class SimulationFlags {
   @Option(names = "--nodes", paramLabel = "N", description = "nodes, 3 to 100; default 50")
   private String nodes = "50";
 
-  @Option(
-      names = "--older-nodes",
-      paramLabel = "N",
-      description = "how many of the nodes run version 0.2.0, 0 to 3; default 0")
-  private String olderNodes = "0";
-
   @Option(names = "--queues", paramLabel = "N", description = "queues, 1 to 100000; default 10000")
   private String queues = "10000";
 
@@ -55,7 +49,6 @@ public final class SimulationFlags {
     int perQueueMax = Math.min(1_000, PARTITIONS_MAX / queueCount);
     return new Shape(
         NumberArgument.parse("--nodes", nodes, 3, 100),
-        NumberArgument.parse("--older-nodes", olderNodes, 0, 3),
         queueCount,
         NumberArgument.parse("--partitions", partitions, 1, perQueueMax),
         NumberArgument.parse("--workers", workers, 1, 100),

@@ -71,15 +71,6 @@ final class SimulationTest {
   }
 
   @Test
-  void aClusterWithAnOlderNodeRebalancesAndSendsWholeTablesOnlyToThatNode() {
-    Result mixed = simulate("--nodes=6", "--queues=100", "--older-nodes=1");
-
-    assertThat(mixed.newNode().costs().openings()).isEqualTo(SMALL.newNode().costs().openings());
-    assertThat(tableBytes(mixed.newQueue()))
-        .isBetween(1.0 * mixed.snapshotBytes(), 5.0 * mixed.snapshotBytes());
-  }
-
-  @Test
   void aLostNodesPartitionsAreServedSoonAfterItsHeartbeatTimeout() {
     assertThat(MORE_PARTITIONS.loss().duration())
         .isBetween(Duration.ofSeconds(1), Duration.ofMillis(2_500));
