@@ -9,7 +9,7 @@ import io.querator.chaos.outbox.OrderRoute;
 import io.querator.cli.shell.Arguments;
 import io.querator.fault.SlowDisk;
 import io.querator.fault.SmallDisk;
-import io.querator.release.ReleasedJar;
+import io.querator.release.LastRelease;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
@@ -283,10 +283,12 @@ final class ChaosFlags {
       return Path.of(name);
     }
     try {
-      return ReleasedJar.of(root, name)
-          .orElseThrow(() ->
-              new UsageException(
-                  "--upgrade-from needs the last release or a jar, not '" + name + "'"));
+      LastRelease release = LastRelease.of(root);
+      if (!name.equals(release.version())) {
+        throw new UsageException(
+            "--upgrade-from needs %s or a jar, not '%s'".formatted(release.version(), name));
+      }
+      return release.jar();
     } catch (IOException e) {
       throw new UncheckedIOException(e);
     } catch (InterruptedException e) {

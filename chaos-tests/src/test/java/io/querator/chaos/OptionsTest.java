@@ -163,9 +163,9 @@ class OptionsTest {
 
   @Test
   void refusesToUpgradeFromWhatIsNeitherTheLastReleaseNorAJar() {
-    assertThatThrownBy(() -> Options.of(List.of("--upgrade-from", "0.7.0"), Path.of(".."), 1))
+    assertThatThrownBy(() -> Options.of(List.of("--upgrade-from", "0.0.1"), Path.of(".."), 1))
         .isInstanceOf(UsageException.class)
-        .hasMessage("--upgrade-from needs the last release or a jar, not '0.7.0'");
+        .hasMessageMatching("--upgrade-from needs [0-9.]+ or a jar, not '0.0.1'");
   }
 
   @Test

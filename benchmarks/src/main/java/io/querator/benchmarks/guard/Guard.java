@@ -13,14 +13,13 @@ import io.querator.cli.bench.Versus;
 import io.querator.cli.shell.ExitStatus;
 import io.querator.cli.shell.Json;
 import io.querator.cli.shell.Output;
-import io.querator.release.ReleasedJar;
+import io.querator.release.LastRelease;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
-import java.util.Optional;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
@@ -64,15 +63,14 @@ public final class Guard {
       return compare(other, Path.of(other).toAbsolutePath());
     }
     Path checkout = ownJar.resolve("../../..").normalize();
-    String name = other == null ? OtherBuild.lastTag(checkout) : other;
-    Optional<Path> released = ReleasedJar.of(checkout, name);
-    if (released.isPresent()) {
-      return compare(name, released.get());
+    LastRelease release = LastRelease.of(checkout);
+    if (other == null || other.equals(release.version())) {
+      return compare(release.version(), release.jar());
     }
-    String commit = OtherBuild.commit(checkout, name);
+    String commit = OtherBuild.commit(checkout, other);
     try (OtherBuild build =
         OtherBuild.of(checkout, commit, options.target().directory(), output::note)) {
-      return compare(name, build.jar());
+      return compare(other, build.jar());
     }
   }
 

@@ -33,8 +33,8 @@ public final class GuardFlags {
       paramLabel = "COMMIT",
       arity = "0..1",
       description =
-          "a commit, a release such as 0.2.0, or a packaged node such as"
-              + " other/node/target/querator.jar; default: the last tag")
+          "a commit, the last release's version, or a packaged node such as"
+              + " other/node/target/querator.jar; default: the last release")
   private @Nullable String other;
 
   @Option(

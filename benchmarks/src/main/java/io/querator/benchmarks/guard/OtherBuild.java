@@ -38,18 +38,6 @@ final class OtherBuild implements AutoCloseable {
     return found.output();
   }
 
-  /// The last commit with a tag, which a release has.
-  ///
-  /// @throws UsageException if there is none
-  static String lastTag(Path checkout) throws IOException, InterruptedException {
-    Result found = run(git(checkout, "describe", "--tags", "--abbrev=0"));
-    if (found.status() != 0) {
-      throw new UsageException(
-          "there is no tag in " + checkout + ": name a commit to compare with");
-    }
-    return found.output();
-  }
-
   /// @param commit as [#commit] gives it
   /// @param parent where a temporary directory is made
   /// @throws BenchException if it cannot be built

@@ -46,7 +46,7 @@ final class OtherBuildIT {
 
   @Test
   void buildsAnotherCommitAndLeavesNothing() throws Exception {
-    String commit = OtherBuild.commit(checkout, OtherBuild.lastTag(checkout));
+    String commit = OtherBuild.commit(checkout, "v1");
 
     try (OtherBuild build = OtherBuild.of(checkout, commit, parent, _ -> {})) {
       assertThat(build.jar()).hasContent("first");

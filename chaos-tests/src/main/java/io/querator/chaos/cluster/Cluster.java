@@ -308,7 +308,12 @@ public final class Cluster implements AutoCloseable {
 
   /// Starts a node, and waits until it serves.
   public void start(String name) throws IOException, InterruptedException {
-    begin(name);
+    start(name, jars.later());
+  }
+
+  /// Starts a node from `jar`, and waits until it serves.
+  public void start(String name, Path jar) throws IOException, InterruptedException {
+    begin(name, jar);
     awaitReady(name);
   }
 

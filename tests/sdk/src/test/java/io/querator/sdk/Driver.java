@@ -45,7 +45,12 @@ final class Driver implements AutoCloseable {
     }
 
     Driver producer() throws IOException, InterruptedException {
-      return new Driver(this, sdk.driver(), "produce", "16");
+      return producer(sdk.driver());
+    }
+
+    /// Starts a producer from another build of the driver.
+    Driver producer(List<String> program) throws IOException, InterruptedException {
+      return new Driver(this, program, "produce", "16");
     }
 
     /// Starts at most three child processes, because many scenarios run at the same time.
@@ -58,9 +63,9 @@ final class Driver implements AutoCloseable {
       return start(sdk.driver(), "work", concurrency, grace);
     }
 
-    /// Starts a worker with one slot from another build of the driver.
-    Driver worker(List<String> program) throws IOException, InterruptedException {
-      return start(program, "work", 1, Duration.ofSeconds(25));
+    /// Starts a worker from another build of the driver.
+    Driver worker(List<String> program, int concurrency) throws IOException, InterruptedException {
+      return start(program, "work", concurrency, Duration.ofSeconds(25));
     }
 
     /// Starts a worker that has health probes and a maximum runtime, and that soon abandons a

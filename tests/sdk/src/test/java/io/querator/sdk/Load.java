@@ -27,18 +27,28 @@ final class Load implements AutoCloseable {
   private static final Duration LEASE = Duration.ofSeconds(20);
 
   private final Sdk sdk;
+  private final List<String> workerProgram;
   private final TestQueue queue;
   private final Driver producer;
   private final ScheduledExecutorService feeder = Executors.newSingleThreadScheduledExecutor();
   private final AtomicInteger sent = new AtomicInteger();
   private final List<Driver> workers = new ArrayList<>();
+  private final Set<Driver> killed = new HashSet<>();
 
   /// @param slow how long one job in a hundred takes
   Load(Sdk sdk, Nodes nodes, Duration slow) throws IOException, InterruptedException {
+    this(sdk, sdk.driver(), sdk.driver(), nodes, slow);
+  }
+
+  /// Runs two builds of the SDK's driver.
+  Load(
+      Sdk sdk, List<String> producerProgram, List<String> workerProgram, Nodes nodes, Duration slow)
+      throws IOException, InterruptedException {
     this.sdk = sdk;
+    this.workerProgram = workerProgram;
     queue = nodes.queue(LEASE, 3);
-    producer = queue.with(sdk).producer();
-    workers.add(queue.with(sdk).worker(CONCURRENCY));
+    producer = queue.with(sdk).producer(producerProgram);
+    startWorker();
     var _ = feeder.scheduleAtFixedRate(() -> feed(slow), 0, PAUSE_MILLIS, TimeUnit.MILLISECONDS);
   }
 
@@ -61,14 +71,35 @@ final class Load implements AutoCloseable {
   Callable<Boolean> progress() {
     int next = sent.get();
     return () ->
-        workers.getLast().names("done").stream()
+        fed(workers.getLast(), "done").stream()
             .anyMatch(name -> Integer.parseInt(name.substring(1)) >= next);
   }
 
   /// Kills the worker, and starts another.
   void replaceWorker() throws IOException, InterruptedException {
     workers.getLast().kill();
-    workers.add(queue.with(sdk).worker(CONCURRENCY));
+    killed.add(workers.getLast());
+    startWorker();
+  }
+
+  /// Stops the worker as a deploy does, and starts another.
+  void restartWorker() throws IOException, InterruptedException {
+    workers.getLast().stop();
+    startWorker();
+  }
+
+  private void startWorker() throws IOException, InterruptedException {
+    workers.add(queue.with(sdk).worker(workerProgram, CONCURRENCY));
+  }
+
+  /// The steps that the workers have run for the workflows that a test has submitted to the queue.
+  List<String> steps() {
+    return workers.stream().flatMap(worker -> worker.after("ran").stream()).toList();
+  }
+
+  /// Like [Driver#names], but only for the jobs that the feeder has sent.
+  private static List<String> fed(Driver worker, String event) {
+    return worker.names(event).stream().filter(name -> name.matches("a\\d+")).toList();
   }
 
   void stopFeeding() {
@@ -94,17 +125,19 @@ final class Load implements AutoCloseable {
         .isEmpty();
     assertThat(all.stream().filter(name -> !done.contains(name))).as("lost by %s", sdk).isEmpty();
     return "%s: %d produced, %d done, %d begun again after %d kills of the worker"
-        .formatted(sdk, produced.size(), done.size(), begunAgain(), workers.size() - 1);
+        .formatted(sdk, produced.size(), done.size(), begunAgain(), killed.size());
   }
 
   private int begunAgain() {
     Set<String> byLaterWorkers = new HashSet<>();
     int count = 0;
     for (Driver worker : workers.reversed()) {
-      List<String> begun = worker.names("start");
+      List<String> begun = fed(worker, "start");
       assertThat(begun).as("begun by %s", worker).doesNotHaveDuplicates();
       List<String> held = begun.stream().filter(byLaterWorkers::contains).toList();
-      assertThat(held).as("left by %s", worker).hasSizeLessThanOrEqualTo(CONCURRENCY);
+      assertThat(held)
+          .as("left by %s", worker)
+          .hasSizeLessThanOrEqualTo(killed.contains(worker) ? CONCURRENCY : 0);
       byLaterWorkers.addAll(begun);
       count += held.size();
     }

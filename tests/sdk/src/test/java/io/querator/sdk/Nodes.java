@@ -54,6 +54,12 @@ final class Nodes implements AutoCloseable {
   }
 
   Nodes() throws IOException, InterruptedException {
+    this(JAR, "nodes");
+  }
+
+  /// @param first what each node runs until it first stops
+  /// @param logFolder the name of the folder for the nodes' output
+  Nodes(Path first, String logFolder) throws IOException, InterruptedException {
     TestPrograms.provide();
     Path directory = Files.createTempDirectory("querator-sdk-");
     for (String name : NAMES) {
@@ -64,9 +70,9 @@ final class Nodes implements AutoCloseable {
     }
     cluster =
         new Cluster(
-            new Jars(JAR, JAR),
+            new Jars(first, JAR),
             new LocalProcesses(directory),
-            logs().resolve("nodes"),
+            logs().resolve(logFolder),
             Storage.Own.POSTGRES,
             Storage.Own.POSTGRES,
             NAMES.size(),

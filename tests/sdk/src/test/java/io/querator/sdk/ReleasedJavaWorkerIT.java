@@ -3,8 +3,6 @@ package io.querator.sdk;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.querator.client.task.JobState;
-import io.querator.release.ReleasedJar;
-import java.io.File;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -13,12 +11,12 @@ import java.util.stream.IntStream;
 import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
+import org.junit.jupiter.api.io.TempDir;
 
 /// Workers with the released Java client and with today's client share a queue during a deploy.
 @Order(2)
 @ExtendWith(Nodes.Shared.class)
 final class ReleasedJavaWorkerIT {
-  private static final String STRICT = "-Ddriver.strict=true";
   private static final String[] SAGA = {
     "once:a",
     "reject:r",
@@ -31,12 +29,14 @@ final class ReleasedJavaWorkerIT {
   };
 
   @Test
-  void sharesWorkflowsWithBothModesOfTheLastRelease(Nodes nodes) throws Exception {
+  void sharesWorkflowsWithBothModesOfTheLastRelease(Nodes nodes, @TempDir Path directory)
+      throws Exception {
+    List<String> released = new ReleasedDrivers(directory).build(Sdk.JAVA);
     TestQueue queue = nodes.queue(Duration.ofHours(1), 1).keeping(3);
     Submitted upgraded = queue.submit(Job.scripted("upgraded", SAGA));
     Submitted caught = queue.submit(Job.scripted("caught", "fallback:card:bank", "wait:go"));
     List<String> steps = new ArrayList<>();
-    try (Driver old = releasedWorker(queue)) {
+    try (Driver old = queue.with(Sdk.JAVA).worker(released, 1)) {
       awaitGo(upgraded);
       awaitGo(caught);
       old.stop();
@@ -45,14 +45,12 @@ final class ReleasedJavaWorkerIT {
 
     Submitted downgraded = queue.submit(Job.scripted("downgraded", SAGA));
     Submitted limited = queue.submit(Job.scripted("limited", "attempts:card:5", "wait:go"));
-    List<String> strict = new ArrayList<>(Sdk.JAVA.driver());
-    strict.add(strict.indexOf("-cp"), STRICT);
-    try (Driver current = queue.with(Sdk.JAVA).worker(strict)) {
+    try (Driver current = queue.with(Sdk.JAVA).worker(strict(Sdk.JAVA.driver()), 1)) {
       finish(upgraded);
       finish(caught);
       awaitGo(downgraded);
       awaitGo(limited);
-      try (Driver old = releasedWorker(queue, STRICT)) {
+      try (Driver old = queue.with(Sdk.JAVA).worker(strict(released), 1)) {
         IntStream.range(0, 4)
             .mapToObj(n -> queue.submit(Job.scripted("shared" + n, SAGA)))
             .toList()
@@ -82,13 +80,9 @@ final class ReleasedJavaWorkerIT {
     job.awaitState(JobState.COMPLETED);
   }
 
-  /// Starts the driver with the client of a release in place of today's.
-  private static Driver releasedWorker(TestQueue queue, String... options) throws Exception {
-    Path client = ReleasedJar.client(ReleasedJar.of(Path.of("../.."), "0.8.0").orElseThrow());
-    assertThat(client).exists();
-    List<String> command = new ArrayList<>(Sdk.JAVA.driver());
-    command.set(command.indexOf("-cp") + 1, client + File.pathSeparator + Sdk.classPath());
-    command.addAll(command.indexOf("-cp"), List.of(options));
-    return queue.with(Sdk.JAVA).worker(command);
+  private static List<String> strict(List<String> driver) {
+    List<String> command = new ArrayList<>(driver);
+    command.add(command.indexOf("-cp"), "-Ddriver.strict=true");
+    return command;
   }
 }

@@ -2,7 +2,7 @@ package io.querator.node.recorded;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.querator.release.ReleasedJar;
+import io.querator.release.LastRelease;
 import io.querator.storage.TestDirectories;
 import java.io.File;
 import java.io.IOException;
@@ -18,7 +18,7 @@ final class ReleasedProgram {
 
   static void runWithClient(Release release, Class<?> main, String... arguments)
       throws IOException, InterruptedException {
-    run(ReleasedJar.client(release.jar()), main, arguments);
+    run(LastRelease.client(release.jar()), main, arguments);
   }
 
   static void runWithNode(Release release, Class<?> main, String... arguments)
