@@ -2,6 +2,7 @@ package io.querator.packaging;
 
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
+import io.querator.release.LastRelease;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -17,19 +18,19 @@ final class Kubelets {
 
   private Kubelets() {}
 
-  /// Starts the cluster with images of this build and of 0.7.0, and points `helm`, `kubectl` and
-  /// `on-node` at it.
-  static void start(Shell shell) throws IOException {
+  /// Starts the cluster with images of this build and of the last release, and points `helm`,
+  /// `kubectl` and `on-node` at it.
+  static void start(Shell shell) throws IOException, InterruptedException {
     assumeTrue(Files.isDirectory(Path.of("/sys/fs/cgroup/memory")), "the kubelets need cgroup v1");
+    LastRelease release = LastRelease.of(Shell.ROOT);
     shell.registerLog("PostgreSQL", "postgres.log");
     shell.registerLog("the first kubelet", "cluster/node-1/kubelet.log");
     shell.run(
         "trap '" + SCRIPT + "down' EXIT",
         SCRIPT + "up",
         "PATH=$PWD/cluster/bin:$PATH",
-        "released=$(\"$ROOT/bin/released-jar\" 0.7.0)",
-        "sh \"$ROOT/deploy/packaging/src/test/resources/images.sh\" cluster %s 0.7.0-SNAPSHOT \"$released\""
-            .formatted(Built.version()));
+        "sh \"$ROOT/deploy/packaging/src/test/resources/images.sh\" cluster %s %s '%s'"
+            .formatted(Built.version(), release.version(), release.jar()));
     startDatabase(shell);
   }
 

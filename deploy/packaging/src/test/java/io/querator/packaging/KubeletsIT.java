@@ -2,6 +2,7 @@ package io.querator.packaging;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.querator.release.LastRelease;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
@@ -26,7 +27,7 @@ final class KubeletsIT {
   @AutoClose private static Shell shell;
 
   @BeforeAll
-  static void startKubernetes() throws IOException {
+  static void startKubernetes() throws IOException, InterruptedException {
     shell = new Shell(directory);
     Kubelets.start(shell);
     shell.run("ln -s \"$ROOT/deploy\" deploy");
@@ -109,13 +110,13 @@ final class KubeletsIT {
   }
 
   @Test
-  void survivesUpgradesFromTheLastChartWithAConfigMapAndARollback() throws IOException {
+  void survivesUpgradesFromTheLastReleaseAndARollback() throws IOException {
     shell.run(
         "openssl req -x509 -newkey rsa:2048 -nodes -subj /CN=querator -keyout tls.key -out tls.crt",
         "kubectl create secret tls tls --cert tls.crt --key tls.key",
         "kubectl cordon node-3 node-4",
         "helm install querator --wait"
-            + Release.earlierChart(shell, Release.LAST_WITH_CONFIG_MAP)
+            + Release.releasedChart(shell)
             + "--set tls.existingSecret=tls,minReadySeconds=0,config.cluster.drain-delay=3s");
     awaitTheNameOfTheService();
 
@@ -137,7 +138,7 @@ final class KubeletsIT {
 
       shell.run("helm rollback querator 1", AWAIT_PODS);
       assertThat(shell.run("kubectl get pods -o jsonpath={..spec..image}").split(" ", -1))
-          .containsOnly("registry.example.com/querator:0.7.0-SNAPSHOT");
+          .containsOnly("registry.example.com/querator:" + LastRelease.of(Shell.ROOT).version());
       load.check();
     }
   }

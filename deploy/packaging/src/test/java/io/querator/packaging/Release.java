@@ -4,6 +4,8 @@ import static java.util.Objects.requireNonNull;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import io.querator.release.LastRelease;
+import java.io.IOException;
 import java.util.HashMap;
 import java.util.Map;
 
@@ -16,11 +18,9 @@ record Release(Yaml manifests) {
   static final String TEMPLATE = "helm template querator -n default" + CHART;
   static final String UPGRADE_TEMPLATE = TEMPLATE + "--is-upgrade ";
 
-  /// The commit of 0.7.0, the last version whose pods read their settings from a ConfigMap.
-  static final String LAST_WITH_CONFIG_MAP = "26075ad8";
-
-  /// Unpacks the chart of a commit, and returns the arguments with which Helm installs it.
-  static String earlierChart(Shell shell, String commit) {
+  /// Unpacks the chart of the last release, and returns the arguments with which Helm installs it.
+  static String releasedChart(Shell shell) throws IOException {
+    String commit = LastRelease.of(Shell.ROOT).commit();
     assumeTrue(
         shell.run("git -C \"$ROOT\" cat-file -t " + commit + " || true").equals("commit"),
         "this clone lacks the commit " + commit + "; run git fetch --unshallow");

@@ -138,46 +138,17 @@ final class RolloutIT {
   }
 
   @Test
-  void aReleaseOfTheFirstChartIsUpgradedSafely() {
-    RunningRelease release =
-        RunningRelease.install(shell, "old", Release.earlierChart(shell, "6da379a5"));
+  void theLastReleasesChartIsUpgradedSafely() throws IOException {
+    RunningRelease release = RunningRelease.install(shell, "old", Release.releasedChart(shell));
     release.setReady(false, 1);
 
     assertThat(release.refusedUpgrade("")).contains("not ready (querator-1)");
-    // Server-side apply cannot remove the default that Kubernetes gave the old StatefulSet.
-    release.upgrade("--set updateStrategy=OnDelete,autoscaling.enabled=true --server-side=false");
+    release.upgrade("--set updateStrategy=OnDelete,autoscaling.enabled=true");
     assertThat(release.stopped()).isEmpty();
 
     release.setReady(true, 1);
     release.upgrade("--set updateStrategy=RollingUpdate");
     assertThat(release.stopped()).containsExactly("querator-2");
-  }
-
-  @Test
-  void podsThatReadAConfigMapKeepItUnchangedUntilTheyAreReplaced() {
-    String earlier = Release.earlierChart(shell, Release.LAST_WITH_CONFIG_MAP);
-    RunningRelease release = RunningRelease.install(shell, "config-map", earlier);
-    String readSettings = "get configmap querator --ignore-not-found -o jsonpath={.data}";
-    String settings = release.kubectl(readSettings);
-
-    release.upgrade("--set config.misspelt=1");
-    assertThat(release.stopped()).containsExactly("querator-2");
-    assertThat(release.kubectl(readSettings)).contains("drain-delay").isEqualTo(settings);
-
-    shell.run(
-        "helm upgrade querator -n config-map --no-hooks --reset-then-reuse-values --set config.misspelt=null"
-            + Release.CHART);
-    for (int ordinal = 2; ordinal >= 0; ordinal--) {
-      assertThat(release.stopped()).containsExactly("querator-" + ordinal);
-      release.setReady(true, ordinal);
-    }
-    release.upgrade("");
-    assertThat(release.stopped()).isEmpty();
-    assertThat(release.kubectl(readSettings)).isEmpty();
-
-    shell.run("helm upgrade querator -n config-map --reuse-values " + earlier);
-    assertThat(release.stopped()).containsExactly("querator-2");
-    assertThat(release.kubectl(readSettings)).contains("drain-delay");
   }
 
   @Test
