@@ -113,14 +113,12 @@ final class VersionIT {
   }
 
   @Test
-  void aReleaseNeedsItsDateAndItsRowInTheTableOfReleases() {
+  void aReleaseNeedsItsDateInTheChangelog() {
     copyAt("90.1.0");
 
-    assertThat(shell.refused(CHECK)).contains("CHANGELOG.md", "upgrading.md");
+    assertThat(shell.refused(CHECK)).contains("CHANGELOG.md");
 
-    shell.run(
-        "echo '## 90.1.0 (2030-01-31)' >>CHANGELOG.md",
-        "echo '| 90.1.0 | `v90.1.0` | `90.1.0` | 99 |' >>docs/operations/upgrading.md");
+    shell.run("echo '## 90.1.0 (2030-01-31)' >>CHANGELOG.md");
     assertThat(shell.run(CHECK)).isEmpty();
   }
 }
