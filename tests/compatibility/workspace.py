@@ -131,7 +131,6 @@ class Release:
             shutil.rmtree(WORK)
         self.sources = WORK / "release"
         self.sources.mkdir(parents=True)
-        self._commit = commit
         if run("git", "rev-parse", "--revs-only", f"{commit}^{{commit}}", cwd=ROOT) == "":
             raise CheckFailed(f"this clone has no commit {commit}; run git fetch --unshallow")
         run("git", "archive", "--output", WORK / "release.tar", commit, cwd=ROOT)
@@ -141,7 +140,7 @@ class Release:
     def jar(self) -> Path:
         # Two Maven processes cannot safely fill the same repository.
         with _locked("maven"):
-            return Path(run(ROOT / "bin/released-jar", self._commit).strip())
+            return Path(run(ROOT / "bin/released-jar").strip())
 
     def dependencies(self, module: str) -> str:
         """The test class path of a module in tools.xml, without Querator. The tools are the module `.`."""

@@ -52,11 +52,9 @@ import org.junit.jupiter.params.provider.MethodSource;
 final class RecordedDatabasesIT {
   private static final String CLOCK_OFFSET_FILE = "querator.clock-offset-file";
 
-  private static final Release LAST = Release.values()[Release.values().length - 1];
-
   static Stream<Arguments> earlierRecordings() {
     return Stream.of(Release.values())
-        .filter(release -> release != LAST)
+        .filter(release -> release != Release.LAST)
         .flatMap(release ->
             Stream.of(TextDatabase.Kind.values()).map(kind -> Arguments.of(release, kind)));
   }
@@ -64,7 +62,7 @@ final class RecordedDatabasesIT {
   @ParameterizedTest
   @EnumSource
   void continuesWithWhatTheLastReleaseHasStored(TextDatabase.Kind kind) throws IOException {
-    continuesWithWhatAReleaseHasStored(LAST, kind);
+    continuesWithWhatAReleaseHasStored(Release.LAST, kind);
   }
 
   /// This recording goes through every migration.

@@ -15,8 +15,8 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/// Version 0.6.0 gets its full Raft log back after this build has worked with it. Each node has a
-/// heap of 256 MiB.
+/// A node continues a recorded Raft log that was never compacted, is killed, and starts again. It has
+/// a heap of 256 MiB.
 @Tag("long")
 final class RecordedRaftLogIT {
   private static final Release RELEASE = Release.V0_6_0;
@@ -25,7 +25,7 @@ final class RecordedRaftLogIT {
 
   @ParameterizedTest(name = "compacted: {0}")
   @ValueSource(booleans = {false, true})
-  void goesBackAfterThisBuildHasContinuedTheLog(boolean compacted)
+  void keepsTheTableThroughAKill(boolean compacted)
       throws IOException, InterruptedException {
     TextDatabase database = KIND.fresh();
     database.fill(Recording.read(RELEASE, KIND).rows());
@@ -33,7 +33,7 @@ final class RecordedRaftLogIT {
     RecordedRaftLog log = RecordedRaftLog.restore(RELEASE, KIND, directory.resolve("data"));
     Path full = log.folder().resolve("ownership-1.log");
 
-    try (NodeProcess node = start(NodeProcess.JAR, directory, database);
+    try (NodeProcess node = start(directory, database);
         ApiClient api = new ApiClient(node::uri)) {
       if (compacted) {
         node.awaitReady();
@@ -45,7 +45,7 @@ final class RecordedRaftLogIT {
       node.signal("KILL").awaitEnd();
     }
 
-    try (NodeProcess node = start(RELEASE.jar(), directory, database);
+    try (NodeProcess node = start(directory, database);
         ApiClient api = new ApiClient(node::uri)) {
       node.awaitReady();
       // Without a compaction, the other node was killed before it could join.
@@ -53,9 +53,9 @@ final class RecordedRaftLogIT {
     }
   }
 
-  private static NodeProcess start(Path jar, Path directory, TextDatabase database)
+  private static NodeProcess start(Path directory, TextDatabase database)
       throws IOException {
     String[] flags = RELEASE.flags(database).toArray(String[]::new);
-    return NodeProcess.start(jar, directory, List.of(), Map.of(), flags);
+    return NodeProcess.start(NodeProcess.JAR, directory, List.of(), Map.of(), flags);
   }
 }

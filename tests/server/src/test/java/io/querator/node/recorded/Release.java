@@ -1,18 +1,15 @@
 package io.querator.node.recorded;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.querator.node.contract.TestReceiver;
-import io.querator.storage.TestDirectories;
+import io.querator.release.LastRelease;
 import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.concurrent.TimeUnit;
 
-/// The released versions, whose data and nodes this build must work with.
+/// The released versions, whose data this build must open.
 public enum Release {
   V0_1_0,
   V0_2_0,
@@ -23,8 +20,7 @@ public enum Release {
   V0_7_0,
   V0_8_0;
 
-  /// The exit status of `bin/released-jar` in a clone without history.
-  private static final int NO_HISTORY = 3;
+  public static final Release LAST = values()[values().length - 1];
 
   /// Such as `0.2.0`.
   public String version() {
@@ -80,21 +76,13 @@ public enum Release {
     return flags;
   }
 
-  /// The packaged node, which is built on first use. Skips the test in a shallow clone.
+  /// Returns the packaged node that `record.sh` was given, or else builds the last release.
   public Path jar() throws IOException, InterruptedException {
-    Path log = TestDirectories.create("release").resolve("log");
-    Process build =
-        new ProcessBuilder("../../bin/released-jar", version())
-            .redirectErrorStream(true)
-            .redirectOutput(log.toFile())
-            .start();
-    if (!build.waitFor(15, TimeUnit.MINUTES)) {
-      build.descendants().forEach(ProcessHandle::destroyForcibly);
+    if (System.getProperty("querator.jar") instanceof String given) {
+      return Path.of(given);
     }
-    int status = build.waitFor();
-    String output = Files.readString(log).strip();
-    assumeTrue(status != NO_HISTORY, output);
-    assertThat(status).as(output).isZero();
-    return Path.of(output.lines().toList().getLast());
+    LastRelease last = LastRelease.of(Path.of("../.."));
+    assertThat(version()).as("the only release that tests build").isEqualTo(last.version());
+    return last.jar();
   }
 }

@@ -26,7 +26,7 @@ final class HoldUpgradeIT {
       throws IOException, InterruptedException {
     try (TestCluster cluster = new TestCluster(NodeProcess.JAR, Map.of(), TestCluster.LONG_LEASE)) {
       assertThat(cluster.stop("c", "TERM")).isZero();
-      cluster.install(Release.V0_8_0.jar());
+      cluster.install(Release.LAST.jar());
       cluster.start("c");
       TestQueue queue = cluster.queue(3);
       cluster.awaitSpread(queue, 3);

@@ -22,13 +22,13 @@ import org.junit.jupiter.api.Test;
 final class LatestReleaseUpgradeIT {
   @Test
   void version080IsUpgradedNodeByNodeUnderLoad() throws IOException, InterruptedException {
-    FeatureUpgrade.upgradeWithEveryFeature(Release.V0_8_0);
+    FeatureUpgrade.upgradeWithEveryFeature(Release.LAST);
   }
 
   @Test
   @Tag("long")
   void goesBackToVersion080NodeByNodeUnderLoad() throws IOException, InterruptedException {
-    FeatureUpgrade.goBackWithEveryFeature(Release.V0_8_0);
+    FeatureUpgrade.goBackWithEveryFeature(Release.LAST);
   }
 
   /// Node `a` gets the table from a leader of this build. Then all seed nodes stop together, so the
@@ -36,7 +36,7 @@ final class LatestReleaseUpgradeIT {
   @Test
   @Tag("long")
   void goesBackAfterACompactionOfTheRaftLog() throws IOException, InterruptedException {
-    Path released = Release.V0_8_0.jar();
+    Path released = Release.LAST.jar();
     try (TestCluster cluster =
         new TestCluster(NodeProcess.JAR, SMALL_RAFT_FILES, TestCluster.LONG_LEASE)) {
       TestQueue queue = cluster.queue(PARTITIONS);
