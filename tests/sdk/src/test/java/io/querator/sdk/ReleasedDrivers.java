@@ -50,7 +50,13 @@ final class ReleasedDrivers {
     Path sdk = sources.resolve("sdk/typescript");
     Path modules = Path.of(Toolchain.TYPESCRIPT.file("node_modules"));
     Files.createSymbolicLink(sdk.resolve("node_modules"), modules);
-    Script.run("released-typescript", Map.of(), "npm", "--prefix", sdk.toString(), "run", "build");
+    // A check of the types would take most of the time.
+    Script.run(
+        "released-typescript",
+        Map.of("SDK", sdk.toString()),
+        "sh",
+        "-ec",
+        "cd \"$SDK\"; node_modules/.bin/tsc --noCheck; node tools/build-commonjs.js");
     return List.of("node", sdk.resolve("test/driver.mjs").toString());
   }
 

@@ -1,6 +1,7 @@
 package io.querator.sdk;
 
 import static io.querator.sdk.Patience.await;
+import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.querator.client.message.QueuePartition;
@@ -10,7 +11,9 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.EnumMap;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.Callable;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
@@ -31,12 +34,17 @@ final class RollingUpgradeIT {
   @TempDir private Path directory;
   @AutoClose private Nodes nodes;
   private Path released;
+  private final Map<Sdk, List<String>> releasedDrivers = new EnumMap<>(Sdk.class);
   private final List<Load> loads = new ArrayList<>();
   private int replacements;
 
   @BeforeEach
-  void startReleasedNodes() throws IOException, InterruptedException {
+  void prepareTheRelease() throws IOException, InterruptedException {
     released = LastRelease.of(Path.of("../..")).jar();
+    ReleasedDrivers drivers = new ReleasedDrivers(directory);
+    for (Sdk sdk : List.of(Sdk.PYTHON, Sdk.TYPESCRIPT, Sdk.JAVA)) {
+      releasedDrivers.put(sdk, drivers.build(sdk));
+    }
     nodes = new Nodes(released, "upgraded-nodes");
   }
 
@@ -47,9 +55,8 @@ final class RollingUpgradeIT {
 
   @Test
   void releasedAndNewSdksDoEachJobOnce() throws IOException, InterruptedException {
-    ReleasedDrivers drivers = new ReleasedDrivers(directory);
-    for (Sdk sdk : List.of(Sdk.PYTHON, Sdk.TYPESCRIPT, Sdk.JAVA)) {
-      List<String> old = drivers.build(sdk);
+    for (Sdk sdk : releasedDrivers.keySet()) {
+      List<String> old = requireNonNull(releasedDrivers.get(sdk));
       loads.add(new Load(sdk, old, sdk.driver(), nodes, SLOW_JOB));
       loads.add(new Load(sdk, sdk.driver(), old, nodes, SLOW_JOB));
     }

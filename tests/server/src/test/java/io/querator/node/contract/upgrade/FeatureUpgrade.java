@@ -5,7 +5,6 @@ import static io.querator.node.contract.upgrade.Replacements.replaceUnderLoad;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import io.querator.node.NodeProcess;
 import io.querator.node.contract.TestCluster;
 import io.querator.node.contract.TestQueue;
 import io.querator.node.contract.TestReceiver;
@@ -20,37 +19,26 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Map;
-import java.util.regex.Pattern;
 
 /// Replaces the nodes of a loaded cluster one by one, while it holds the data of every feature.
 final class FeatureUpgrade {
-  /// With this variable, a node compacts its Raft log about every ten seconds. Versions up to 0.6.0
-  /// ignore it.
-  static final Map<String, String> SMALL_RAFT_FILES =
+  /// With this variable, a node compacts its Raft log about every ten seconds.
+  private static final Map<String, String> SMALL_RAFT_FILES =
       Map.of("JAVA_TOOL_OPTIONS", "-Dquerator.raft-file-bytes=1024");
 
   private FeatureUpgrade() {}
 
-  static void upgradeWithEveryFeature(Release release) throws IOException, InterruptedException {
-    String other = "(?!" + Pattern.quote(release.version()) + ")";
-    continuesEveryFeatureNodeByNode(release, release.jar(), NodeProcess.JAR, other);
-  }
-
-  static void goBackWithEveryFeature(Release release) throws IOException, InterruptedException {
-    String same = Pattern.quote(release.version());
-    continuesEveryFeatureNodeByNode(release, NodeProcess.JAR, release.jar(), same);
+  static TestCluster startLastRelease() throws IOException, InterruptedException {
+    return new TestCluster(
+        Release.LAST.jar(), SMALL_RAFT_FILES, TestCluster.LONG_LEASE, TestReceiver.ALLOW);
   }
 
   /// Each node keeps its data folder, and the cluster must keep its ownership table, while the
-  /// nodes of this build compact their Raft logs.
+  /// nodes compact their Raft logs. The last release's client starts the workflows.
   ///
-  /// @param release the release whose client starts the workflows
   /// @param version a pattern for the start of the version that `to` reports
-  private static void continuesEveryFeatureNodeByNode(
-      Release release, Path from, Path to, String version)
+  static void continuesEveryFeature(TestCluster cluster, Path to, String version)
       throws IOException, InterruptedException {
-    try (TestCluster cluster =
-        new TestCluster(from, SMALL_RAFT_FILES, TestCluster.LONG_LEASE, TestReceiver.ALLOW)) {
       TestQueue queue = cluster.queue(PARTITIONS);
       FeatureQueues features = new FeatureQueues(cluster.api("a"));
       ChainQueues chains = new ChainQueues(cluster.api("a"));
@@ -62,8 +50,8 @@ final class FeatureUpgrade {
       chains.fill();
       connectors.fill();
       jobs.fill();
-      workflows.fill(release, cluster.node("a").uri());
-      repairs.fill(release, cluster.node("a").uri());
+      workflows.fill(Release.LAST, cluster.node("a").uri());
+      repairs.fill(Release.LAST, cluster.node("a").uri());
       long generation = cluster.page("a").required("generation").asLong();
 
       replaceUnderLoad(
@@ -92,6 +80,5 @@ final class FeatureUpgrade {
       jobs.finish();
       workflows.finish(cluster.node("a").uri());
       repairs.finish(cluster.node("a").uri());
-    }
   }
 }

@@ -1,8 +1,9 @@
 package io.querator.node.contract.upgrade;
 
-import static io.querator.node.contract.upgrade.FeatureUpgrade.SMALL_RAFT_FILES;
+import static io.querator.node.contract.upgrade.FeatureUpgrade.continuesEveryFeature;
+import static io.querator.node.contract.upgrade.FeatureUpgrade.startLastRelease;
 import static io.querator.node.contract.upgrade.Replacements.PARTITIONS;
-import static io.querator.node.contract.upgrade.Replacements.replaceAll;
+import static io.querator.node.contract.upgrade.Replacements.beginUpgrade;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
@@ -15,54 +16,66 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/// Upgrades a cluster of the latest release to this build, and goes back.
+/// Upgrades a cluster of the last release to this build, and abandons such an upgrade.
 final class LatestReleaseUpgradeIT {
-  @Test
-  void version080IsUpgradedNodeByNodeUnderLoad() throws IOException, InterruptedException {
-    FeatureUpgrade.upgradeWithEveryFeature(Release.LAST);
-  }
+  private static final String RELEASED = Pattern.quote(Release.LAST.version());
 
   @Test
-  @Tag("long")
-  void goesBackToVersion080NodeByNodeUnderLoad() throws IOException, InterruptedException {
-    FeatureUpgrade.goBackWithEveryFeature(Release.LAST);
+  void upgradesNodeByNodeUnderLoad() throws IOException, InterruptedException {
+    try (TestCluster cluster = startLastRelease()) {
+      continuesEveryFeature(cluster, NodeProcess.JAR, "(?!" + RELEASED + ")");
+    }
   }
 
-  /// Node `a` gets the table from a leader of this build. Then all seed nodes stop together, so the
-  /// table can come only from their folders.
+  /// The data of all features is stored through an upgraded node.
   @Test
   @Tag("long")
-  void goesBackAfterACompactionOfTheRaftLog() throws IOException, InterruptedException {
-    Path released = Release.LAST.jar();
-    try (TestCluster cluster =
-        new TestCluster(NodeProcess.JAR, SMALL_RAFT_FILES, TestCluster.LONG_LEASE)) {
+  void abandonsAnUpgradeNodeByNodeUnderLoad() throws IOException, InterruptedException {
+    try (TestCluster cluster = startLastRelease()) {
+      beginUpgrade(cluster);
+
+      continuesEveryFeature(cluster, Release.LAST.jar(), RELEASED);
+    }
+  }
+
+  /// All seed nodes stop together, and `c` loses its folder. The table can then come only from the
+  /// snapshots that this build has written.
+  @Test
+  @Tag("long")
+  void abandonsAnUpgradeAfterACompactionOfTheRaftLog() throws IOException, InterruptedException {
+    try (TestCluster cluster = startLastRelease()) {
+      beginUpgrade(cluster);
       TestQueue queue = cluster.queue(PARTITIONS);
       queue.produce("item");
       long generation = cluster.page("a").required("generation").asLong();
+      awaitCompaction(cluster.folder("a"));
+      awaitCompaction(cluster.folder("b"));
+
+      cluster.killAll();
+      cluster.wipe("c");
+      cluster.install(Release.LAST.jar());
+      cluster.startAll();
+
+      cluster.awaitServing(queue, PARTITIONS);
+      assertThat(queue.total()).isOne();
       for (String name : cluster.names()) {
-        Path first = cluster.folder(name).resolve("raft/ownership-1.log");
-        await().atMost(Duration.ofMinutes(2)).until(() -> Files.notExists(first));
-      }
-
-      assertThat(cluster.stop("a", "TERM")).isZero();
-      cluster.wipe("a");
-      cluster.install(released);
-      cluster.start("a");
-      assertThat(cluster.folder("a").resolve("raft")).isDirectoryContaining("glob:**.snapshot");
-
-      for (Path jar : List.of(released, NodeProcess.JAR)) {
-        replaceAll(cluster, jar);
-        cluster.awaitServing(queue, PARTITIONS);
-
-        assertThat(queue.total()).isOne();
-        for (String name : cluster.names()) {
-          assertThat(cluster.page(name).required("generation").asLong()).isEqualTo(generation);
-        }
+        assertThat(cluster.page(name).required("generation").asLong()).isEqualTo(generation);
       }
       assertThat(cluster.output()).doesNotContain("Raft log is corrupt", "cannot decode");
+    }
+  }
+
+  /// Waits until a snapshot has replaced all the log files that a node has now.
+  private static void awaitCompaction(Path data) throws IOException {
+    try (Stream<Path> files = Files.list(data.resolve("raft"))) {
+      List<Path> logs = files.filter(file -> file.toString().endsWith(".log")).toList();
+      assertThat(logs).isNotEmpty();
+      await().atMost(Duration.ofMinutes(2)).until(() -> logs.stream().allMatch(Files::notExists));
     }
   }
 }

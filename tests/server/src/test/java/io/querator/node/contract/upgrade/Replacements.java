@@ -2,12 +2,14 @@ package io.querator.node.contract.upgrade;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.querator.node.NodeProcess;
 import io.querator.node.contract.TestCluster;
 import io.querator.node.contract.TestQueue;
 import io.querator.node.contract.Traffic;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.List;
 import java.util.function.Consumer;
 
 /// Replaces the nodes of a cluster with those of another version.
@@ -19,10 +21,13 @@ final class Replacements {
 
   private Replacements() {}
 
-  static void replaceAll(TestCluster cluster, Path jar) throws IOException, InterruptedException {
-    cluster.killAll();
-    cluster.install(jar);
-    cluster.startAll();
+  /// Upgrades the nodes `a` and `b` of a released cluster. Node `c` keeps the upgrade unfinished.
+  static void beginUpgrade(TestCluster cluster) throws IOException, InterruptedException {
+    cluster.install(NodeProcess.JAR);
+    for (String name : List.of("a", "b")) {
+      assertThat(cluster.stop(name, "TERM")).isZero();
+      cluster.start(name);
+    }
   }
 
   /// Replaces the nodes `a`, `b` and `c` in this order, and checks that no item is lost.
