@@ -168,7 +168,7 @@ public abstract class IsolationContract {
     assertThat(takeOver(Stream.of(locked), 2)).singleElement().isInstanceOf(Opened.class);
   }
 
-  /// Versions up to 0.6.0 went on raising an epoch beyond the last one.
+  /// Stored data can have an epoch beyond the last one.
   @ParameterizedTest
   @CsvSource({
     "epoch = 8388700, has used up its epochs",

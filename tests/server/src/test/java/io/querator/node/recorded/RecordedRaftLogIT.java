@@ -15,8 +15,8 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/// A node continues a recorded Raft log that was never compacted, is killed, and starts again. It has
-/// a heap of 256 MiB.
+/// A node continues a recorded Raft log that was never compacted, is killed, and starts again. It
+/// has a heap of 256 MiB.
 @Tag("long")
 final class RecordedRaftLogIT {
   private static final Release RELEASE = Release.V0_6_0;
@@ -25,8 +25,7 @@ final class RecordedRaftLogIT {
 
   @ParameterizedTest(name = "compacted: {0}")
   @ValueSource(booleans = {false, true})
-  void keepsTheTableThroughAKill(boolean compacted)
-      throws IOException, InterruptedException {
+  void keepsTheTableThroughAKill(boolean compacted) throws IOException, InterruptedException {
     TextDatabase database = KIND.fresh();
     database.fill(Recording.read(RELEASE, KIND).rows());
     Path directory = TestDirectories.create("node");
@@ -53,8 +52,7 @@ final class RecordedRaftLogIT {
     }
   }
 
-  private static NodeProcess start(Path directory, TextDatabase database)
-      throws IOException {
+  private static NodeProcess start(Path directory, TextDatabase database) throws IOException {
     String[] flags = RELEASE.flags(database).toArray(String[]::new);
     return NodeProcess.start(NodeProcess.JAR, directory, List.of(), Map.of(), flags);
   }

@@ -255,7 +255,7 @@ final class MongoLogIT {
                 .containsExactlyInAnyOrder(stateKey("a!"), stateKey("b")));
   }
 
-  /// Versions up to 0.2.0 open formats 1 and 2, and read the format from the newest opening.
+  /// A reader of only the formats 1 and 2 takes the format from the newest opening.
   @Test
   void theFirstStateLocksOlderVersionsOutOfThePartition() {
     committed(batch(opened).items(item(opened, 1)).build());

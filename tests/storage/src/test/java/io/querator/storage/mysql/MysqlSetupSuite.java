@@ -283,7 +283,7 @@ abstract class MysqlSetupSuite {
         .hasMessageContaining("a table 'state' that is not Querator's");
   }
 
-  /// Versions up to 0.6.0 created the column as a TIMESTAMP, which ends in January 2038.
+  /// An existing schema can have the column as a TIMESTAMP, which ends in January 2038.
   @Test
   void recordsMigrationsAfter2038() throws SQLException {
     String late = "UPDATE schema_version SET applied_at = '2040-01-01'";
@@ -337,7 +337,7 @@ abstract class MysqlSetupSuite {
     }
   }
 
-  /// Versions up to 0.2.0 know schema 2 and format 1.
+  /// A reader of schema 2 knows only format 1.
   @Test
   void theFirstStateLocksOlderVersionsOut() throws SQLException {
     String oldest = "SELECT oldest_reader FROM schema_version ORDER BY version DESC LIMIT 1";

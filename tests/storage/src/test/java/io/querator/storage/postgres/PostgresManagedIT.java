@@ -61,7 +61,7 @@ final class PostgresManagedIT {
     return opened;
   }
 
-  /// Makes the schema what versions 0.1.0 and 0.2.0 created.
+  /// An existing schema can lack it.
   private void removeReplicaIdentity() throws SQLException {
     execute("ALTER TABLE querator.low_water REPLICA IDENTITY DEFAULT");
   }

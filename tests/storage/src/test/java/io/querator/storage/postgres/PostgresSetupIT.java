@@ -376,7 +376,7 @@ final class PostgresSetupIT {
     }
   }
 
-  /// Versions up to 0.2.0 know schema 3 and format 1.
+  /// A reader of schema 3 knows only format 1.
   @Test
   void theFirstStateLocksOlderVersionsOut() throws SQLException {
     String oldest =

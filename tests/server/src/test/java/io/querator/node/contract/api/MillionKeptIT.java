@@ -21,7 +21,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /// Lists one tenant's jobs on a PostgreSQL partition with a million kept jobs of 1,000 tenants. The
-/// jobs have no keys at first, as after an upgrade from 0.4.0.
+/// jobs have no keys at first, like rows that were stored without an index.
 @Tag("soak")
 class MillionKeptIT {
   private static final int JOBS = 1_000_000;

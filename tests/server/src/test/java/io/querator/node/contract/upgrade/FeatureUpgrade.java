@@ -39,46 +39,46 @@ final class FeatureUpgrade {
   /// @param version a pattern for the start of the version that `to` reports
   static void continuesEveryFeature(TestCluster cluster, Path to, String version)
       throws IOException, InterruptedException {
-      TestQueue queue = cluster.queue(PARTITIONS);
-      FeatureQueues features = new FeatureQueues(cluster.api("a"));
-      ChainQueues chains = new ChainQueues(cluster.api("a"));
-      ConnectorQueues connectors = new ConnectorQueues(cluster.api("a"));
-      JobQueues jobs = new JobQueues(cluster.api("a"));
-      WorkflowQueues workflows = new WorkflowQueues(cluster.api("a"));
-      RepairQueues repairs = new RepairQueues(cluster.api("a"));
-      features.fill();
-      chains.fill();
-      connectors.fill();
-      jobs.fill();
-      workflows.fill(Release.LAST, cluster.node("a").uri());
-      repairs.fill(Release.LAST, cluster.node("a").uri());
-      long generation = cluster.page("a").required("generation").asLong();
+    TestQueue queue = cluster.queue(PARTITIONS);
+    FeatureQueues features = new FeatureQueues(cluster.api("a"));
+    ChainQueues chains = new ChainQueues(cluster.api("a"));
+    ConnectorQueues connectors = new ConnectorQueues(cluster.api("a"));
+    JobQueues jobs = new JobQueues(cluster.api("a"));
+    WorkflowQueues workflows = new WorkflowQueues(cluster.api("a"));
+    RepairQueues repairs = new RepairQueues(cluster.api("a"));
+    features.fill();
+    chains.fill();
+    connectors.fill();
+    jobs.fill();
+    workflows.fill(Release.LAST, cluster.node("a").uri());
+    repairs.fill(Release.LAST, cluster.node("a").uri());
+    long generation = cluster.page("a").required("generation").asLong();
 
-      replaceUnderLoad(
-          cluster,
-          to,
-          queue,
-          name -> {
-            assertThat(cluster.api(name).get("/metrics").text())
-                .containsPattern("queue_build_info.version=\"" + version);
-            for (String asked : cluster.names()) {
-              // A lookup gets 454 while a partition changes its owner.
-              await()
-                  .atMost(Duration.ofMinutes(1))
-                  .untilAsserted(() -> {
-                    new JobQueues(cluster.api(asked)).checkStatuses();
-                    new WorkflowQueues(cluster.api(asked)).checkStatuses();
-                    new RepairQueues(cluster.api(asked)).checkStatuses();
-                  });
-            }
-          });
+    replaceUnderLoad(
+        cluster,
+        to,
+        queue,
+        name -> {
+          assertThat(cluster.api(name).get("/metrics").text())
+              .containsPattern("queue_build_info.version=\"" + version);
+          for (String asked : cluster.names()) {
+            // A lookup gets 454 while a partition changes its owner.
+            await()
+                .atMost(Duration.ofMinutes(1))
+                .untilAsserted(() -> {
+                  new JobQueues(cluster.api(asked)).checkStatuses();
+                  new WorkflowQueues(cluster.api(asked)).checkStatuses();
+                  new RepairQueues(cluster.api(asked)).checkStatuses();
+                });
+          }
+        });
 
-      assertThat(cluster.page("a").required("generation").asLong()).isEqualTo(generation);
-      features.finish();
-      chains.finish();
-      connectors.finish();
-      jobs.finish();
-      workflows.finish(cluster.node("a").uri());
-      repairs.finish(cluster.node("a").uri());
+    assertThat(cluster.page("a").required("generation").asLong()).isEqualTo(generation);
+    features.finish();
+    chains.finish();
+    connectors.finish();
+    jobs.finish();
+    workflows.finish(cluster.node("a").uri());
+    repairs.finish(cluster.node("a").uri());
   }
 }
