@@ -1,4 +1,5 @@
-# A node of Querator, and its command line: docker build -t querator . && docker run --rm -p 2319:2319 querator
+# A node of Querator, and its command line:
+#   docker build -t querator . && docker run --rm -it -p 127.0.0.1:2319:2319 querator --access-mode keys
 
 # What Maven downloads depends on these files alone, so that layer stays while the sources change.
 FROM maven:3.10-eclipse-temurin-25 AS outline

@@ -24,9 +24,12 @@ x-node: &node
 x-cluster: &cluster
   QUERATOR_CLUSTER_SECRET: ${QUERATOR_CLUSTER_SECRET:-change-this-secret}
   QUERATOR_CLUSTER_LISTEN: ":2330"
-  # Without these, everybody with a private address may do everything: docs/operations/security.md.
-  QUERATOR_ACCESS_MODE: ${QUERATOR_ACCESS_MODE:-}
+  # In the mode private, everybody who reaches HAProxy may do everything: docs/operations/security.md.
+  QUERATOR_ACCESS_MODE: ${QUERATOR_ACCESS_MODE:-private}
+  # With any name here, the nodes refuse other public host names, which prevents DNS rebinding.
+  QUERATOR_ACCESS_HOSTS: ${QUERATOR_ACCESS_HOSTS:-haproxy}
   QUERATOR_ACCESS_ADMIN_KEY: ${QUERATOR_ACCESS_ADMIN_KEY:-}
+  QUERATOR_ACCESS_METRICS_KEY: ${QUERATOR_ACCESS_METRICS_KEY:-}
   # Longer than HAProxy takes to notice that a node is not ready.
   QUERATOR_CLUSTER_DRAIN_DELAY: 3s
 
@@ -76,8 +79,6 @@ x-tls-node: &tls-node
 x-tls-settings: &tls-settings
   <<: *cluster
   QUERATOR_ACCESS_MODE: ${QUERATOR_ACCESS_MODE:-keys}
-  # HAProxy cannot see paths here, so it cannot keep /metrics from strangers.
-  QUERATOR_ACCESS_METRICS_NEED_KEY: "true"
   QUERATOR_STORAGES_0_URL: postgres://tls-postgres:5432/querator?sslmode=verify-ca&sslrootcert=/certs/authority.pem
   QUERATOR_STORAGES_0_USER: querator
   QUERATOR_STORAGES_0_PASSWORD: ${POSTGRES_PASSWORD:-querator}
@@ -231,7 +232,7 @@ services:
       mongodb-node-a: *after
       mongodb-node-b: *after
       mongodb-node-c: *after
-    ports: ["${QUERATOR_PORT:-2319}:2319", "127.0.0.1:${HAPROXY_STATS_PORT:-8404}:8404"]
+    ports: ["${PUBLISH_ADDRESS:-127.0.0.1}:${QUERATOR_PORT:-2319}:2319", "127.0.0.1:${HAPROXY_STATS_PORT:-8404}:8404"]
     volumes: ["./deploy/haproxy/haproxy.cfg:/usr/local/etc/haproxy/haproxy.cfg:ro"]
     mem_limit: 256m
     # Stops listening, and waits for calls under way.

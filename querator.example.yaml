@@ -1,4 +1,4 @@
-# Every setting of a Querator node, with its default value. Only expand-variables differs from its default.
+# Every setting of a Querator node, with its default value.
 #
 # Copy the settings that you want to change into querator.yaml; all others keep their defaults. A node reads the file
 # given by --config, or else by the variable QUERATOR_CONFIG, or else ./querator.yaml if that exists.
@@ -9,7 +9,7 @@
 #   --set http.produce-body-max=10MB         does the same as the flag
 # List elements are numbered from 0, so storages.1.url is QUERATOR_STORAGES_1_URL and --storages-1-url.
 # --storage URL is short for --storages-0-url URL. An empty variable counts as not set. A variable that starts with
-# QUERATOR_ but matches no setting is ignored with a warning.
+# QUERATOR_ and looks like a misspelt setting stops the node from starting.
 # In the file, you can write a nested key on one line: "http.produce-body-max: 10MB". Paths may start with ~.
 #
 # Durations take the units ms, s, m and h, as in 500ms, 30s or 1m30s. Sizes take B, kB, MB and GB (powers of 1000), or
@@ -18,7 +18,7 @@
 # `./querator --check-config` prints the settings that a node would use, without starting the node.
 
 # Whether `${NAME}` and `${NAME:-default}` in the values of the settings file stand for environment variables. If this is
-# off, as it is by default, such a value is used as it is written, with a warning.
+# off, such a value is used as it is written, with a warning.
 expand-variables: true
 
 # The name of this node. It must be unique in the cluster and stay the same across restarts. 1 to 64 letters, digits,
@@ -26,7 +26,7 @@ expand-variables: true
 name:
 
 # The address for clients, as host:port. Port 0 picks a free port. An empty host (`:2319`) listens on all interfaces.
-# `localhost` listens on 127.0.0.1 and, if IPv6 is available, on [::1]. Authentication is off by default: see
+# `localhost` listens on 127.0.0.1 and, if IPv6 is available, on [::1]. Any address other than loopback needs
 # `access.mode`.
 listen: localhost:2319
 
@@ -53,8 +53,9 @@ shutdown-timeout: 30s
 
 # Authentication and authorization. See docs/operations/security.md.
 access:
-  # `open` allows every request. `keys` requires an API key and enforces its permissions. If this is not set, the mode
-  # is `keys` when an admin key is configured. Otherwise the node is open, but only to loopback and private addresses.
+  # `keys` requires an API key and enforces its permissions. `private` allows every request from a private IP address, and
+  # `open` every request. The default is `keys` if an admin key is configured. Otherwise, a node on loopback is open, and
+  # any other node does not start.
   mode:
   # An API key with all permissions. It does not appear in key listings. Generate one with
   # `echo "qtr-admin-$(openssl rand -hex 32)"`.
@@ -66,8 +67,11 @@ access:
   # (localhost, db, node.internal). Any other node applies the same check once this list is set. Web pages from these
   # hosts may call the node from a browser; pages from other hosts may not.
   hosts:
-  # Whether GET /metrics requires a key with the permission `system.metrics`.
-  metrics-need-key: false
+  # Whether GET /metrics, which names all queues, requires a key with the permission `system.metrics` in the mode `keys`.
+  metrics-need-key: true
+  # A key for Prometheus, which reads /metrics and nothing else. Generate one with
+  # `echo "qtr-metrics-$(openssl rand -hex 32)"`.
+  metrics-key:
   # Whether a key that is scoped to one namespace also gets its user's permissions in the namespace `_system`.
   scoped-keys-reach-system: false
 

@@ -12,7 +12,6 @@ access:
   mode: keys
 
 log:
-  # With text, the first start would print that key into the journal.
   format: json
 
 # Your own database, in place of the embedded one:

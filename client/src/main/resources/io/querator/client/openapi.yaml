@@ -4055,6 +4055,7 @@ paths:
       tags: [node]
       operationId: metrics
       summary: Returns the node's metrics in the Prometheus text format.
+      description: If the node requires keys, this needs the permission `system.metrics`, or the key in the setting `access.metrics-key`.
       responses:
         '200':
           description: The metrics, including the summary `http_handler_duration` with the labels `path` and `quantile`.

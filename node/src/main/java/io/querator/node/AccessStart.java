@@ -35,7 +35,22 @@ final class AccessStart {
     }
   }
 
-  /// If access is not configured, a node that listens on a network rejects public addresses.
+  /// Without a mode, a node would serve everybody who reaches it, or who reaches its proxy.
+  ///
+  /// @throws StartException if the node listens beyond loopback, and nothing says who may call it
+  static void checkMode(NodeSettings settings) {
+    AccessSettings access = settings.access();
+    if (access.mode() == null && !access.hasAdminKey() && !Listener.isLocal(settings.listen())) {
+      throw new StartException(
+          ("listen is %s, which is not a loopback address, so choose who may call the node: set"
+                  + " access.mode (--access-mode, QUERATOR_ACCESS_MODE) to keys for callers with an"
+                  + " API key, to private for every private IP address, or to open for everybody")
+              .formatted(settings.listen()),
+          null);
+    }
+  }
+
+  /// Returns the rules for the addresses, host names and web pages of callers.
   static SiteRules sites(NodeSettings settings) {
     AccessSettings access = settings.access();
     boolean local = Listener.isLocal(settings.listen());
@@ -43,7 +58,7 @@ final class AccessStart {
     if (access.keysNeeded()) {
       return rules.anyName(); // A page that uses DNS rebinding has no API key.
     }
-    return access.mode() != null || local ? rules : rules.privateOnly();
+    return access.mode() == AccessMode.PRIVATE ? rules.privateOnly() : rules;
   }
 
   /// Returns a permanent warning for the health report if the node is open to the network.
@@ -77,8 +92,7 @@ final class AccessStart {
     } else if (access.mode() == AccessMode.OPEN) {
       log.atWarn().log(OPEN_TO_ALL);
     } else {
-      log.atWarn()
-          .log("open to everybody with a private address; set access.mode to keys, or to open");
+      log.atWarn().log("open to everybody with a private address, since access.mode is private");
     }
   }
 
@@ -86,7 +100,8 @@ final class AccessStart {
     try {
       new FirstKey(data, settings.data(), node)
           .make()
-          .filter(_ -> settings.log().format() == LogFormat.TEXT)
+          // Redirected output ends up in logs, which many people can read.
+          .filter(_ -> settings.log().format() == LogFormat.TEXT && Main.shell().terminal())
           .ifPresent(
               key -> System.out.println("The first API key, which may do everything: " + key));
     } catch (IOException | StorageException.Unavailable e) {

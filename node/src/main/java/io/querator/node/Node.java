@@ -121,6 +121,7 @@ public final class Node implements AutoCloseable {
   }
 
   public Node(NodeSettings settings, DatabaseOpener opener) {
+    AccessStart.checkMode(settings);
     this.settings = settings;
     this.opener = opener;
     keys =
@@ -489,6 +490,7 @@ public final class Node implements AutoCloseable {
     Page page = _ -> new Page.Content(OK, NodeMetrics.CONTENT_TYPE, metrics.text());
     return settings.access().metricsNeedKey()
         ? new GuardedPage(keys, Permission.SYSTEM_METRICS, page)
+            .orWithKey(settings.access().metricsKey())
         : page;
   }
 

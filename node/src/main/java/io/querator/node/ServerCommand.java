@@ -74,13 +74,14 @@ final class ServerCommand {
           "environment variables that stand for no setting: "
               + String.join(", ", read.unknownVariables()));
     }
-    if (read.settings().apply() != null) {
-      try {
+    try {
+      AccessStart.checkMode(read.settings());
+      if (read.settings().apply() != null) {
         new StartupDefinitions(read.settings().apply()).warnings().forEach(ServerCommand::warn);
-      } catch (StartException e) {
-        System.err.println("querator: " + e.getMessage());
-        return ExitStatus.USAGE;
       }
+    } catch (StartException e) {
+      System.err.println("querator: " + e.getMessage());
+      return ExitStatus.USAGE;
     }
     return print(Rendering.yaml(read.settings()).stripTrailing());
   }

@@ -1,5 +1,6 @@
 package io.querator.node;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.catchThrowable;
@@ -11,8 +12,11 @@ import io.querator.node.config.SettingsReader;
 import io.querator.node.log.HeardLog;
 import io.querator.storage.TestDirectories;
 import io.querator.storage.memory.MemoryAccessLog;
+import java.io.ByteArrayOutputStream;
 import java.io.IOException;
+import java.io.PrintStream;
 import java.net.InetAddress;
+import java.nio.file.Files;
 import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.List;
@@ -33,7 +37,6 @@ class AccessStartTest {
   private static NodeSettings settings(String... flags) throws IOException {
     List<String> arguments = new ArrayList<>(List.of(flags));
     arguments.add("--data=" + TestDirectories.create("start"));
-    arguments.add("--log-format=json");
     return SettingsReader.read(CommandLine.parse(arguments), Map.of()).settings();
   }
 
@@ -51,27 +54,42 @@ class AccessStartTest {
   @ParameterizedTest
   @CsvSource({
     "--listen=localhost:0, INFO authentication is off: every local program has full access",
-    "--listen=127.0.0.1:0, INFO authentication is off: every local program has full access",
-    EVERYWHERE
-        + ", 'WARN open to everybody with a private address; set access.mode to keys, or to open'"
+    "--listen=127.0.0.1:0, INFO authentication is off: every local program has full access"
   })
-  void letsEverybodyNearDoEverythingWhereNothingIsSaid(String listen, String said)
-      throws IOException {
+  void needsNoModeOnLoopback(String listen, String said) throws IOException {
     NodeSettings settings = settings(listen);
 
+    AccessStart.checkMode(settings);
     assertThat(AccessStart.rules(settings.access(), InstantSource.system()).needed()).isFalse();
     assertThat(catchThrowable(() -> AccessStart.sites(settings).checkAddress(PRIVATE))).isNull();
     assertThat(AccessStart.note(settings)).isEmpty();
     assertThat(told(settings)).containsExactly(said);
   }
 
+  @ParameterizedTest
+  @ValueSource(strings = {EVERYWHERE, "--listen=:2319", "--listen=[::]:0", "--listen=10.1.2.3:0"})
+  void doesNotStartBeyondLoopbackWithoutAMode(String listen) throws IOException {
+    NodeSettings settings = settings(listen);
+
+    assertThatThrownBy(() -> new Node(settings))
+        .isInstanceOf(StartException.class)
+        .hasMessageContainingAll("access.mode", "keys", "private", "open");
+  }
+
   @Test
-  void isClosedToTheInternetUntilSomebodyOpensIt() throws IOException {
-    NodeSettings silent = settings(EVERYWHERE);
+  void refusesAnAdminKeyThatTheModeWouldIgnore() {
+    assertThatThrownBy(() -> settings("--access-mode=private", "--access-admin-key=" + KEY))
+        .hasMessageContaining("choose keys, or remove the admin key");
+  }
+
+  @Test
+  void servesPublicAddressesInModeOpenButNotInModePrivate() throws IOException {
+    NodeSettings closed = settings(EVERYWHERE, "--access-mode=private");
     NodeSettings open = settings(EVERYWHERE, "--access-mode=open");
 
-    assertThatThrownBy(() -> AccessStart.sites(silent).checkAddress(PUBLIC))
+    assertThatThrownBy(() -> AccessStart.sites(closed).checkAddress(PUBLIC))
         .hasMessage("access denied; this node is open to private addresses only, see access.mode");
+    AccessStart.sites(closed).checkAddress(PRIVATE);
     AccessStart.sites(open).checkAddress(PUBLIC);
 
     String note = "open to everybody who reaches this node, since access.mode is open";
@@ -84,6 +102,7 @@ class AccessStartTest {
   void asksForKeysWhereTheyAreWantedOrThereIsOne(String flag) throws IOException {
     NodeSettings settings = settings(EVERYWHERE, flag);
 
+    AccessStart.checkMode(settings);
     assertThat(AccessStart.rules(settings.access(), InstantSource.system()).needed()).isTrue();
     AccessStart.sites(settings).checkAddress(PUBLIC);
     assertThat(told(settings))
@@ -97,12 +116,31 @@ class AccessStartTest {
   @CsvSource({
     "--access-mode=key,          access.mode",
     "--access-mod=keys,          'did you mean --access-mode?'",
-    "--access-admin-key=secret,  access.admin-key"
+    "--access-admin-key=secret,  access.admin-key",
+    "--access-metrics-key=secret,  access.metrics-key"
   })
   void doesNotStartWithAWordThatItDoesNotKnow(String flag, String said) {
     assertThatThrownBy(() -> settings(flag))
         .hasMessageContaining(said)
         .hasMessageNotContaining("secret");
+  }
+
+  @Test
+  void keepsTheFirstKeyOutOfRedirectedOutput() throws IOException {
+    NodeSettings settings = settings("--access-mode=keys");
+    ByteArrayOutputStream printed = new ByteArrayOutputStream();
+    PrintStream original = System.out;
+
+    System.setOut(new PrintStream(printed, true, UTF_8));
+    try {
+      told(settings);
+    } finally {
+      System.setOut(original);
+    }
+
+    String key = Files.readString(settings.data().resolve("admin-key")).strip();
+    assertThat(key).startsWith("qtr-");
+    assertThat(printed.toString(UTF_8)).doesNotContain(key);
   }
 
   @Test

@@ -382,6 +382,10 @@ public final class Cluster implements AutoCloseable {
     }
     settings.put(ChildNode.variable("name"), name);
     settings.put(ChildNode.variable("listen"), address + 0);
+    if (!host(name).address().isLoopbackAddress()) {
+      // Only this machine reaches the network of a namespace.
+      settings.put(ChildNode.variable("access.mode"), "open");
+    }
     settings.put(ChildNode.variable("data"), folders.of(name).toString());
     settings.put(ChildNode.variable("cluster.secret"), secret);
     settings.put(ChildNode.variable("cluster.seeds"), seedList(name));

@@ -57,7 +57,7 @@ final class DockerPagesIT {
       shell.run(
           "sed -i 's/image: querator$/image: " + name + "/' docker-compose.yml",
           "mkdir ../backup",
-          "export COMPOSE_PROJECT_NAME=%s QUERATOR_PORT=127.0.0.1:%s HAPROXY_STATS_PORT=%d"
+          "export COMPOSE_PROJECT_NAME=%s QUERATOR_PORT=%s HAPROXY_STATS_PORT=%d"
               .formatted(name, reader.address().replace("localhost:", ""), TestPorts.reserve()));
       if (!page.equals("README.md")) {
         // These pages start many nodes, each too briefly for the optimizing compiler to pay off.

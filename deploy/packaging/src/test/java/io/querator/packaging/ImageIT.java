@@ -50,7 +50,11 @@ final class ImageIT {
   @ValueSource(strings = {"", "--user 54321:54321"})
   void keepsItemsAsAnyUserWithAReadOnlyRoot(String user) throws IOException {
     try (Container node =
-        Container.start(host, user + " --read-only --cap-drop ALL --network none " + IMAGE)) {
+        Container.start(
+            host,
+            user
+                + " --read-only --cap-drop ALL --network none -e QUERATOR_ACCESS_MODE=private "
+                + IMAGE)) {
       node.awaitHealthy();
       try (Shell shell = node.shell()) {
         MainJob.produce(shell);

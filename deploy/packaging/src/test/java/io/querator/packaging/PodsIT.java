@@ -66,10 +66,7 @@ final class PodsIT {
     host.run("docker start " + seed.name());
     seed.awaitHealthy();
 
-    host.repeat(
-        "docker exec "
-            + seed.name()
-            + " curl -sk https://localhost:2319/metrics | grep '^cluster_nodes 4'");
+    host.repeat("docker exec " + seed.name() + " querator api /metrics | grep '^cluster_nodes 4'");
     Container test =
         pod("querator-test", release.test(), "", release.test().at("/command/2").asText());
     assertThat(host.run("docker logs --follow " + test.name()))

@@ -19,6 +19,7 @@ import io.querator.node.http.Authenticator;
 import io.querator.node.http.RequestHeaders;
 import java.time.Duration;
 import java.time.InstantSource;
+import java.util.Optional;
 import java.util.function.Supplier;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -107,12 +108,15 @@ public final class KeyAuthenticator implements Authenticator, SigningKeys {
     if (given == null) {
       return anonymous(known);
     }
-    Matcher bearer = BEARER.matcher(given);
-    if (!bearer.lookingAt()) {
-      throw malformed("invalid authorization header format");
-    }
-    String key = given.substring(bearer.end());
+    String key =
+        bearerToken(given).orElseThrow(() -> malformed("invalid authorization header format"));
     return key.isEmpty() ? anonymous(known) : withKey(known, key);
+  }
+
+  /// Returns the token of an `Authorization` header, or empty if its scheme is not `Bearer`.
+  static Optional<String> bearerToken(String header) {
+    Matcher bearer = BEARER.matcher(header);
+    return bearer.lookingAt() ? Optional.of(header.substring(bearer.end())) : Optional.empty();
   }
 
   private Caller withKey(AccessData known, String text) {

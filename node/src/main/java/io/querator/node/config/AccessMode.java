@@ -4,6 +4,8 @@ package io.querator.node.config;
 public enum AccessMode {
   /// No API key is required, and every caller has all permissions.
   OPEN,
+  /// No API key is required, and every caller with a private IP address has all permissions.
+  PRIVATE,
   /// Callers may do what their API keys allow.
   KEYS
 }

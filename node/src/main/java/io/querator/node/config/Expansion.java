@@ -9,10 +9,14 @@ import java.util.Optional;
 import java.util.TreeMap;
 import java.util.regex.Pattern;
 
-/// Expands the environment variables in the settings file if `expand-variables` is on, and warns
-/// about every placeholder that stays in a value. Used by a single call of [SettingsReader].
+/// Expands the environment variables in the settings file unless `expand-variables` is off, and
+/// reports every placeholder that stays in a value. Used by a single call of [SettingsReader].
 record Expansion(Placeholders placeholders, List<Problem> problems, List<Problem> warnings) {
   private static final String SETTING = "expand-variables";
+
+  /// A placeholder is easy to guess, and nothing else would fail if all nodes had the same one.
+  private static final String NEVER_A_PLACEHOLDER = "cluster.secret";
+
   private static final Pattern VARIABLE = Pattern.compile("\\$\\{[^{}]++\\}");
 
   /// A path expands this by itself.
@@ -25,7 +29,7 @@ record Expansion(Placeholders placeholders, List<Problem> problems, List<Problem
     new TreeMap<>(values)
         .forEach((key, given) -> {
           boolean expands = isOn && given.origin() instanceof Origin.InFile;
-          warnAboutPlaceholder(key, given, expands);
+          reportPlaceholder(key, given, expands);
           if (expands && !given.text().isEmpty()) {
             expand(key, given).ifPresent(text -> result.put(key, new Given(text, given.origin())));
           } else {
@@ -38,7 +42,7 @@ record Expansion(Placeholders placeholders, List<Problem> problems, List<Problem
   private static boolean isOn(Map<String, Given> values) {
     Given given = values.get(SETTING);
     try {
-      return given != null && YamlText.parseBoolean(given.text());
+      return given == null || YamlText.parseBoolean(given.text());
     } catch (IllegalArgumentException e) {
       // The binder reports this value, together with all other invalid ones.
       return false;
@@ -56,7 +60,7 @@ record Expansion(Placeholders placeholders, List<Problem> problems, List<Problem
     }
   }
 
-  private void warnAboutPlaceholder(String key, Given given, boolean expands) {
+  private void reportPlaceholder(String key, Given given, boolean expands) {
     String text = HOME.matcher(given.text()).replaceFirst("");
     Optional<String> form =
         !expands && VARIABLE.matcher(text).find()
@@ -65,13 +69,14 @@ record Expansion(Placeholders placeholders, List<Problem> problems, List<Problem
     String advice =
         given.origin() instanceof Origin.InFile
             ? "for an environment variable, write ${NAME}"
-                + (expands ? "" : " and set '" + SETTING + ": true'")
+                + (expands ? "" : " and remove '" + SETTING + ": false'")
             : "only the settings file can refer to variables, so give the value itself";
+    List<Problem> reports = key.equals(NEVER_A_PLACEHOLDER) ? problems : warnings;
     form.ifPresent(found ->
-        warnings.add(
+        reports.add(
             new Problem(
                 given.origin(),
-                "%s has a placeholder like %s, which is used as it is written; %s"
+                "%s has a placeholder like %s, which is not replaced; %s"
                     .formatted(key, found, advice))));
   }
 }

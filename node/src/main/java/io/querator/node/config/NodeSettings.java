@@ -53,7 +53,7 @@ public record NodeSettings(
 
   public static final NodeSettings DEFAULT =
       new NodeSettings(
-          false,
+          true,
           null,
           new HostPort("localhost", 2319),
           Path.of("./data"),

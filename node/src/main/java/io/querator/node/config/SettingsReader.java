@@ -21,8 +21,7 @@ public final class SettingsReader {
   /// The settings, and details of their sources.
   ///
   /// @param file that settings were read from, if any
-  /// @param unknownVariables environment variables that have the prefix but match no setting, each
-  ///   followed by a suggested correction if there is one
+  /// @param unknownVariables environment variables that have the prefix but resemble no setting
   /// @param warnings about values that are valid but probably not meant, without quoting them
   public record Read(
       NodeSettings settings,
@@ -40,12 +39,15 @@ public final class SettingsReader {
     Path file = file(commandLine, environment, problems);
     Given.Layer inFile =
         file == null ? Given.Layer.EMPTY : YamlFile.read(file, Schema.NODE, problems, warnings);
-    Variables variables = Variables.read(environment, Schema.NODE);
+    Variables variables = Variables.read(environment, inFile, Schema.NODE, problems);
     Map<String, Given> values = new HashMap<>(inFile.values());
     values.putAll(variables.given().values());
     values.putAll(commandLine.values().values());
+    Map<String, String> withHome = new HashMap<>(environment);
+    // A system service has no such variable.
+    withHome.putIfAbsent("HOME", System.getProperty("user.home"));
     Map<String, Given> expanded =
-        new Expansion(new Placeholders(environment), problems, warnings).apply(values);
+        new Expansion(new Placeholders(withHome), problems, warnings).apply(values);
     NodeSettings settings =
         new Binder(new Given.Layer(expanded, inFile.lists()), problems)
             .bind(NodeSettings.class, Schema.NODE.root(), "", NodeSettings.DEFAULT);

@@ -5,6 +5,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.regex.Pattern;
@@ -13,14 +14,12 @@ import java.util.regex.Pattern;
 /// every `.` and `-`. A variable without a value counts as not set.
 ///
 /// @param given the values that the variables set
-/// @param unknown the variables that match no setting, with suggested corrections
+/// @param unknown the variables that match no setting, and resemble none
 record Variables(Given.Layer given, List<String> unknown) {
   static final String PREFIX = "QUERATOR_";
 
   /// The variable that names the settings file.
   static final String CONFIG = PREFIX + "CONFIG";
-
-  private static final String URL = PREFIX + "URL";
 
   /// Variables of the launcher, the other commands and the SDKs, which the node ignores.
   private static final Set<String> OTHERS =
@@ -29,13 +28,17 @@ record Variables(Given.Layer given, List<String> unknown) {
           PREFIX + "JAVA_OPTS",
           PREFIX + "API_KEY",
           PREFIX + "ENDPOINT",
-          URL,
+          PREFIX + "URL",
           PREFIX + "COMMAND",
           PREFIX + "CONTEXT");
 
   /// The node also ignores the variables that `querator work` sets, and those of tests.
   private static final Pattern OTHER_FAMILIES =
       Pattern.compile(PREFIX + "(ITEM|HEADER|WORK|TEST)_.*");
+
+  /// Kubernetes gives each pod such assignments for every Service whose name begins with ours.
+  private static final Pattern KUBERNETES_SERVICE =
+      Pattern.compile("\\w+_(SERVICE_HOST=|SERVICE_PORT\\w*=|PORT_\\d+_\\w+=|PORT=\\w+://).*");
 
   private static final Pattern DATABASE_URL =
       Pattern.compile(
@@ -45,34 +48,55 @@ record Variables(Given.Layer given, List<String> unknown) {
     unknown = List.copyOf(unknown);
   }
 
-  static Variables read(Map<String, String> environment, Schema schema) {
+  /// A variable that seems to be meant for a setting is a problem, because a node that ignored it
+  /// might run without authentication, or on the embedded database.
+  ///
+  /// @param inFile the values of the settings file, which may refer to any variable
+  static Variables read(
+      Map<String, String> environment, Given.Layer inFile, Schema schema, List<Problem> problems) {
     Map<String, Given> values = new HashMap<>();
     List<String> unknown = new ArrayList<>();
     new TreeMap<>(environment)
         .forEach((name, value) -> {
-          if (name.equals(URL) && DATABASE_URL.matcher(value).matches()) {
-            unknown.add(URL + " (did you mean " + name("storages.0.url") + "?)");
-          }
-          if (!name.startsWith(PREFIX)
-              || value.isEmpty()
-              || OTHERS.contains(name)
-              || OTHER_FAMILIES.matcher(name).matches()) {
+          if (!name.startsWith(PREFIX) || value.isEmpty()) {
             return;
           }
-          schema
-              .key(name, Variables::name)
-              .ifPresentOrElse(
-                  key -> values.put(key, new Given(value, new Origin.Variable(name))),
-                  () -> unknown.add(name + suggestion(name, schema)));
+          Origin origin = new Origin.Variable(name);
+          Optional<String> key = schema.key(name, Variables::name);
+          if (key.isPresent()) {
+            values.put(key.get(), new Given(value, origin));
+          } else if (!hasAnotherUse(name, value) && !isUsedBy(inFile, name)) {
+            meant(name, value, schema)
+                .ifPresentOrElse(
+                    near ->
+                        problems.add(
+                            new Problem(
+                                origin,
+                                "there is no such setting; did you mean %s? Rename the variable, or unset it"
+                                    .formatted(near))),
+                    () -> unknown.add(name));
+          }
         });
     return new Variables(new Given.Layer(values, Map.of()), unknown);
   }
 
-  private static String suggestion(String name, Schema schema) {
+  private static boolean hasAnotherUse(String name, String value) {
+    return (OTHERS.contains(name) && !DATABASE_URL.matcher(value).matches())
+        || OTHER_FAMILIES.matcher(name).matches()
+        || KUBERNETES_SERVICE.matcher(name + "=" + value).matches();
+  }
+
+  private static boolean isUsedBy(Given.Layer inFile, String name) {
+    Pattern use = Pattern.compile(Pattern.quote("${" + name) + "[:}]");
+    return inFile.values().values().stream().anyMatch(given -> use.matcher(given.text()).find());
+  }
+
+  private static Optional<String> meant(String name, String value, Schema schema) {
     return schema
         .meant(name, Variables::name, OTHERS, PREFIX)
-        .map(near -> " (did you mean " + near + "?)")
-        .orElse("");
+        .filter(near -> !near.equals(name))
+        .or(() ->
+            Optional.of(name("storages.0.url")).filter(_ -> DATABASE_URL.matcher(value).matches()));
   }
 
   /// Returns the environment variable for a setting's key.

@@ -34,7 +34,7 @@ class SettingKeysTest {
 
   private SettingKeys keys() throws IOException {
     return new SettingKeys(
-        new AccessSettings(null, null, file, null, false, false), () -> clock.get());
+        new AccessSettings(null, null, file, null, true, null, false), () -> clock.get());
   }
 
   private void change(String content) throws IOException {

@@ -47,6 +47,19 @@ class ComposeFileTest {
         .isEqualTo(new Secret(PASSWORD));
   }
 
+  @Test
+  void publishesPortsOnlyOnLoopback() {
+    List<String> published =
+        section("services").values().stream()
+            .map(service -> flat(service).get("ports"))
+            .filter(Objects::nonNull)
+            .flatMap(ports -> ((List<?>) ports).stream())
+            .map(port -> VARIABLE.matcher(port.toString()).replaceAll("$2"))
+            .toList();
+
+    assertThat(published).isNotEmpty().allMatch(port -> port.startsWith("127.0.0.1:"));
+  }
+
   /// Several builds under one name make the next `up` replace all nodes at once.
   @Test
   void buildsTheImageInOneServiceOfEachDatabase() {

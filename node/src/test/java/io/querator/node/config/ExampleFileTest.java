@@ -34,21 +34,11 @@ class ExampleFileTest {
 
   @Test
   void givesTheDefaultOfEveryKey() {
-    CommandLine commandLine =
-        CommandLine.parse(List.of("--config", FILE.toString(), "--expand-variables=false"));
+    CommandLine commandLine = CommandLine.parse(List.of("--config", FILE.toString()));
 
     NodeSettings documented = SettingsReader.read(commandLine, Map.of()).settings();
 
     assertThat(documented).isEqualTo(NodeSettings.DEFAULT);
-  }
-
-  @Test
-  void turnsOnVariables() {
-    SettingsReader.Read read =
-        SettingsReader.read(CommandLine.parse(List.of("--config=" + FILE)), Map.of());
-
-    assertThat(read.settings().expandVariables()).isTrue();
-    assertThat(read.warnings()).isEmpty();
   }
 
   @Test

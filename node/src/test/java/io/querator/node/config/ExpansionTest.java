@@ -9,6 +9,7 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
+import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -16,7 +17,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 final class ExpansionTest {
-  private static final String ON = "expand-variables: yes\n";
+  private static final String OFF = "expand-variables: no\n";
   private static final String SECRET = "a: #'${OTHER} $OTHER {{ b }}";
 
   @TempDir Path directory;
@@ -29,12 +30,12 @@ final class ExpansionTest {
   }
 
   @Test
-  void expandsVariablesOnceWhereverTheSettingIsTurnedOn() throws IOException {
+  void expandsVariablesOnceUnlessThatIsTurnedOff() throws IOException {
     String file =
         "cluster.secret: ${CLUSTER_SECRET}\nlisten: a:${PORT:-7}\ndata: $${a}\nname: ${NAME:-}\n";
 
     for (SettingsReader.Read read :
-        List.of(read(file + ON), read(file, "--expand-variables=true"))) {
+        List.of(read(file), read(file + OFF, "--expand-variables=true"))) {
       assertThat(read.settings().cluster().secret()).isEqualTo(new Secret(SECRET));
       assertThat(read.settings().listen()).isEqualTo(new HostPort("a", 7));
       assertThat(read.settings().data()).isEqualTo(Path.of("${a}"));
@@ -45,10 +46,10 @@ final class ExpansionTest {
 
   @Test
   void needsAVariableUnlessItsSettingIsOverridden() throws IOException {
-    String file = ON + "name: ${NAME}";
+    String file = "name: ${NAME}";
 
     assertThatThrownBy(() -> read(file))
-        .hasMessageEndingWith("f:2:7: name: the environment variable NAME is not set, or is empty");
+        .hasMessageEndingWith("f:1:7: name: the environment variable NAME is not set, or is empty");
     assertThat(read(file, "--name=a").settings().name()).isEqualTo("a");
   }
 
@@ -61,16 +62,23 @@ final class ExpansionTest {
         "$(CLUSTER_SECRET)",
         "{{ .CLUSTER_SECRET }}"
       })
-  void keepsAPlaceholderAndWarnsWithoutQuotingIt(String value) throws IOException {
-    for (SettingsReader.Read read :
-        List.of(read("cluster.secret: '" + value + "'"), read(ON, "--cluster-secret=" + value))) {
-      assertThat(read.settings().cluster().secret()).isEqualTo(new Secret(value));
-      assertThat(read.warnings())
-          .singleElement()
-          .asString()
-          .contains("cluster.secret has a placeholder")
-          .doesNotContain("CLUSTER_SECRET");
+  void refusesAPlaceholderAsTheClusterSecretWithoutQuotingIt(String value) {
+    for (ThrowingCallable reading :
+        List.<ThrowingCallable>of(
+            () -> read(OFF + "cluster.secret: '" + value + "'"),
+            () -> read("", "--cluster-secret=" + value))) {
+      assertThatThrownBy(reading)
+          .hasMessageContaining("cluster.secret has a placeholder")
+          .hasMessageNotContaining("CLUSTER_SECRET");
     }
+  }
+
+  @Test
+  void warnsAboutAPlaceholderInAnotherSetting() throws IOException {
+    SettingsReader.Read read = read(OFF + "data: ${DATA}");
+
+    assertThat(read.settings().data()).isEqualTo(Path.of("${DATA}"));
+    assertThat(read.warnings()).singleElement().asString().contains("data has a placeholder");
   }
 
   @Test
@@ -102,7 +110,7 @@ final class ExpansionTest {
   @CsvSource(
       delimiter = '|',
       value = {
-        "listen: ${LISTEN}|expand-variables: true",
+        "listen: ${LISTEN}|LISTEN is not set",
         "name: {{ name }}|render the template",
         "expand-variables: maybe|must be true or false"
       })
@@ -112,7 +120,7 @@ final class ExpansionTest {
 
   @Test
   void readsBackWhatItShows() throws IOException {
-    NodeSettings settings = read(ON + "data: $${a}").settings();
+    NodeSettings settings = read("data: $${a}").settings();
 
     assertThat(read(Rendering.yaml(settings)).settings()).isEqualTo(settings);
   }

@@ -16,7 +16,7 @@ import org.junit.jupiter.api.Test;
 class RecordedSettingsTest {
   private static final String RECORDED =
       """
-      expand-variables boolean false
+      expand-variables boolean true
       name String -
       listen HostPort localhost:2319
       data Path ./data
@@ -28,7 +28,7 @@ class RecordedSettingsTest {
       access.admin-key Secret -
       access.admin-key-file Path -
       access.hosts HostNames -
-      access.metrics-need-key boolean false
+      access.metrics-need-key boolean true
       access.scoped-keys-reach-system boolean false
       http.produce-body-max ByteSize 5MB
       http.body-memory ByteSize -

@@ -56,12 +56,7 @@ final class SettingsPage {
                 : child(pathByIndent.lastEntry().getValue(), key.group(2));
         pathByIndent.put(indent, path);
         String text = PAGE.matcher(String.join(" ", comment)).replaceAll("[$1](../$1)");
-        // This is the only setting for which the example file does not give the default.
-        String value =
-            path.equals("expand-variables")
-                ? String.valueOf(NodeSettings.DEFAULT.expandVariables())
-                : key.group(3);
-        entries.add(new Entry(path, value, text));
+        entries.add(new Entry(path, key.group(3), text));
       }
       comment.clear();
     }

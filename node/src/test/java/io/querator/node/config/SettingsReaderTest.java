@@ -225,24 +225,45 @@ class SettingsReaderTest {
   }
 
   @Test
-  void passesOverVariablesThatStandForNoSetting() {
+  void ignoresTheVariablesOfKubernetesAndNamesOtherUnknownOnes() {
     Map<String, String> environment =
         Map.of(
-            "QUERATOR_URL", "postgres://db.example.com/app",
-            "QUERATOR_LISTEM", "a:1",
+            "QUERATOR_TEAM", "shop",
             "QUERATOR_DATA", "elsewhere",
             "QUERATOR_SERVICE_HOST", "10.0.0.1",
-            "QUERATOR_PORT", "tcp://10.0.0.1:2319");
+            "QUERATOR_SEED_0_SERVICE_PORT_CLUSTER", "2330",
+            "QUERATOR_PORT_2319_TCP_ADDR", "10.0.0.1",
+            "QUERATOR_CLUSTER_PORT", "tcp://10.0.0.1:2319");
 
     SettingsReader.Read read = SettingsReader.read(CommandLine.parse(List.of()), environment);
 
     assertThat(read.settings().data()).isEqualTo(Path.of("elsewhere"));
-    assertThat(read.unknownVariables())
-        .containsExactly(
-            "QUERATOR_LISTEM (did you mean QUERATOR_LISTEN?)",
-            "QUERATOR_PORT",
-            "QUERATOR_SERVICE_HOST",
-            "QUERATOR_URL (did you mean QUERATOR_STORAGES_0_URL?)");
+    assertThat(read.unknownVariables()).containsExactly("QUERATOR_TEAM");
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "ACESS_MODE, keys, ACCESS_MODE",
+    "LISTEM, a:1, LISTEN",
+    "STORAGE_URL, postgres://u:hidden@db/app, STORAGES_0_URL",
+    "DATABASE_URL, postgres://u:hidden@db/app, STORAGES_0_URL",
+    "DSN, mysql://u:hidden@db/app, STORAGES_0_URL",
+    "URL, postgres://u:hidden@db/app, STORAGES_0_URL"
+  })
+  void refusesAVariableThatIsMeantForASetting(String name, String value, String meant) {
+    Map<String, String> environment = Map.of("QUERATOR_" + name, value);
+
+    assertThatThrownBy(() -> SettingsReader.read(CommandLine.parse(List.of()), environment))
+        .hasMessageContainingAll("QUERATOR_" + name, "did you mean QUERATOR_" + meant + "?")
+        .hasMessageNotContaining("hidden");
+  }
+
+  @Test
+  void acceptsAnyVariableThatTheFileRefersTo() throws IOException {
+    Map<String, String> environment = Map.of("QUERATOR_LISTEM", "localhost:7");
+
+    assertThat(read("listen: ${QUERATOR_LISTEM}", environment).listen())
+        .isEqualTo(new HostPort("localhost", 7));
   }
 
   @ParameterizedTest

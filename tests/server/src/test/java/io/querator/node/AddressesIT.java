@@ -36,9 +36,9 @@ class AddressesIT {
   }
 
   @Test
-  void servesPrivateAddressesOnlyAndWarnsWhereNoModeIsSet() throws IOException {
-    try (NodeProcess node = start(Map.of())) {
-      assertThat(node.output()).containsPattern("WARN .*private address; set access.mode");
+  void servesPrivateAddressesOnlyInModePrivate() throws IOException {
+    try (NodeProcess node = start(Map.of("QUERATOR_ACCESS_MODE", "private"))) {
+      assertThat(node.output()).containsPattern("WARN .*private address");
       assertThat(request(node, PRIVATE, CALL)).endsWith(" 200");
       assertThat(request(node, PUBLIC, CALL + " -H 'X-Forwarded-For: " + PRIVATE + "'"))
           .contains("access denied; this node is open to private addresses only, see access.mode")

@@ -252,8 +252,7 @@ class KeysClusterIT {
   /// 0 if it is not there yet.
   private static int metric(String node, String name) {
     Matcher matcher =
-        Pattern.compile("(?m)^" + Pattern.quote(name) + " (\\d+)")
-            .matcher(cluster.api(node).get("/metrics").text());
+        Pattern.compile("(?m)^" + Pattern.quote(name) + " (\\d+)").matcher(metrics(node));
     return matcher.find() ? Integer.parseInt(matcher.group(1)) : 0;
   }
 
@@ -636,7 +635,7 @@ class KeysClusterIT {
   }
 
   private static String metrics(String node) {
-    return cluster.api(node).get("/metrics").text();
+    return cluster.api(node).get("/metrics", "Authorization", "Bearer " + admin).text();
   }
 
   private static List<String> leaseAll(String queue) {

@@ -245,9 +245,14 @@ class KeysIT {
 
   @Test
   void healthIsPublicButClusterMetricsAndBacklogNeedPermissions() throws IOException {
+    String metricsKey = "qtr-metrics-" + "0123456789abcdef".repeat(4);
     try (TestServer server =
-        TestServer.start("--access-admin-key=" + ADMIN, "--access-metrics-need-key=true")) {
+        TestServer.start("--access-admin-key=" + ADMIN, "--access-metrics-key=" + metricsKey)) {
       ApiClient api = server.api();
+      String[] scraper = {"Authorization", "Bearer " + metricsKey};
+      assertThat(api.get("/metrics", scraper).status()).isEqualTo(200);
+      assertThat(api.get("/cluster", scraper).status()).isEqualTo(401);
+      assertThat(api.json("/v1/queues.list", "{}", scraper).status()).isEqualTo(401);
       for (String page :
           List.of("/health", "/health/live", "/health/ready", "/openapi.yaml", "/")) {
         assertThat(api.get(page).status()).as(page).isEqualTo(200);
