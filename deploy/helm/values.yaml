@@ -23,9 +23,9 @@ database:
 cluster:
   # The first 1, 3 or 5 pods keep the table of who owns what. Cannot be changed while nodes run.
   seeds: 3
-  # Set this in production. With machines, each seed node needs a machine of its own. With zones, no zone gets a majority
-  # of the seed nodes, so you need three zones. If it is not set, seed nodes can share a machine.
-  # separate: machines
+  # With machines, each seed node needs a machine of its own. With zones, no zone gets a majority of the seed nodes, so
+  # you need three zones. With none, which is for a trial, seed nodes can share a machine.
+  separate: machines
   existingSecret: querator
   # Any text of 16 characters or more.
   secretKey: cluster-secret
@@ -41,12 +41,15 @@ access:
   existingSecret: querator
   # An API key that may do everything. Not needed in mode open.
   adminKeyKey: admin-key
+  # The entry with a key that only reads /metrics, such as qtr-metrics-…. The ServiceMonitor sends it.
+  metricsKeyKey: ""
 
 tls:
   # Makes the API speak HTTPS only: tls.crt and tls.key.
   existingSecret: ""
 
-# Settings of the nodes, as in querator.example.yaml. They go into an annotation of each pod, so give passwords by extraEnv.
+# Settings of the nodes, as in querator.example.yaml. They go into an annotation of each pod, so the chart refuses
+# secrets here. Write ${NAME} in their place, and take NAME from a Secret in extraEnv.
 config:
   log:
     format: json

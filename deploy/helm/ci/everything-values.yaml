@@ -2,7 +2,8 @@
 image: {repository: registry.example.com/querator, tag: "1"}
 imagePullSecrets: [{name: registry}]
 database: {existingSecret: database, urlKey: uri, userKey: username, passwordKey: password}
-cluster: {seeds: 5, separate: machines, acceptedSecretKey: next-secret, tls: {existingSecret: nodes-tls}}
+cluster: {seeds: 5, separate: zones, acceptedSecretKey: next-secret, tls: {existingSecret: nodes-tls}}
+access: {metricsKeyKey: metrics-key}
 tls: {existingSecret: api-tls}
 config:
   queue: {leases-max: 2000000}

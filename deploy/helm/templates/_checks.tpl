@@ -21,6 +21,14 @@
 {{- fail (printf "autoscaling.maxReplicas is %d, but must be autoscaling.minReplicas (%d) or more" $most $fewest) }}
 {{- end }}
 
+{{- /* A secret is the value of a secret setting, or the password in a URL, unless it is a variable. */}}
+{{- $config := regexReplaceAll "['\"]?\\$\\{\\w+\\}['\"]?|\"\"|: null" (include "querator.config" .) "" }}
+{{- range splitList "\n" $config }}
+{{- if regexMatch "(?i)(password|secret|(admin|metrics)[-_]key): \\S|://[^/\\s:]*:[^/\\s@]+@|password=[^&;\\s]" . }}
+{{- fail (printf "config has a secret in %s, and everybody who may read pods could see it; write ${NAME} in its place, and take NAME from a Secret in extraEnv" (regexFind "\\w[\\w.-]*" .)) }}
+{{- end }}
+{{- end }}
+
 {{- if and .Values.ingress.enabled (not .Values.ingress.hosts) }}
 {{- fail "ingress.enabled needs ingress.hosts" }}
 {{- end }}

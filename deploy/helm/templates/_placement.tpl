@@ -20,8 +20,9 @@
 {{/* The constraint for cluster.separate. It counts only seed nodes, so it does not limit the number of other pods, as a
 required anti-affinity would. With minDomains at the number of seed nodes, maxSkew is the most that one machine or zone gets. */}}
 {{- define "querator.separation" -}}
-{{- if .Values.cluster.separate }}
-{{- if eq .Values.cluster.separate "zones" }}
+{{- $separate := .Values.cluster.separate | default "machines" }}
+{{- if ne $separate "none" }}
+{{- if eq $separate "zones" }}
 topologyKey: topology.kubernetes.io/zone
 maxSkew: {{ include "querator.tolerated" . | max 1 }}
 {{- else }}

@@ -48,6 +48,9 @@ Secret would give them an embedded database that is gone with the pod. */}}
 {{- if eq .Values.access.mode "keys" }}
 {{ include "querator.secretVariable" (list "QUERATOR_ACCESS_ADMIN_KEY" .Values.access.existingSecret .Values.access.adminKeyKey) }}
 {{- end }}
+{{- with .Values.access.metricsKeyKey }}
+{{ include "querator.secretVariable" (list "QUERATOR_ACCESS_METRICS_KEY" $.Values.access.existingSecret .) }}
+{{- end }}
 {{- if .Values.tls.existingSecret }}
 - {name: QUERATOR_TLS_CERTIFICATE, value: /etc/querator/tls/tls.crt}
 - {name: QUERATOR_TLS_KEY, value: /etc/querator/tls/tls.key}

@@ -153,7 +153,7 @@ metadata:
     helm.sh/chart: querator-0.0.0
   annotations:
     querator/cluster: 3 seeds without TLS
-    querator/pod-template: b91307474724b0bc549623a0a5a8c199f840c453d1f11db5bd16007f1489361e
+    querator/pod-template: 975d2dd34bd8601d218fe65cdab271775de5cc163024afbf1182cc0fd7865bab
 spec:
   replicas: 3
   serviceName: querator-nodes
@@ -197,15 +197,30 @@ spec:
         seccompProfile:
           type: RuntimeDefault
       terminationGracePeriodSeconds: 60
+      affinity:
+        podAntiAffinity:
+          preferredDuringSchedulingIgnoredDuringExecution:
+          - podAffinityTerm:
+              labelSelector:
+                matchLabels:
+                  app.kubernetes.io/component: node
+                  app.kubernetes.io/instance: querator
+                  app.kubernetes.io/name: querator
+              topologyKey: kubernetes.io/hostname
+            weight: 100
       topologySpreadConstraints:
       - labelSelector:
-          matchLabels:
-            app.kubernetes.io/component: node
-            app.kubernetes.io/instance: querator
-            app.kubernetes.io/name: querator
+          matchExpressions:
+          - key: statefulset.kubernetes.io/pod-name
+            operator: In
+            values:
+            - querator-0
+            - querator-1
+            - querator-2
         maxSkew: 1
+        minDomains: 3
         topologyKey: kubernetes.io/hostname
-        whenUnsatisfiable: ScheduleAnyway
+        whenUnsatisfiable: DoNotSchedule
       containers:
         - name: querator
           image: "registry.example.com/querator:0.0.0"

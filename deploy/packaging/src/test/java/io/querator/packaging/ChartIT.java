@@ -25,7 +25,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 /// What `helm` makes of the chart, and what a node makes of that.
 final class ChartIT {
   private static final String MONITORING =
-      "--set metrics.serviceMonitor.enabled=true,metrics.prometheusRule.enabled=true";
+      "--set metrics.serviceMonitor.enabled=true,metrics.prometheusRule.enabled=true,access.metricsKeyKey=metrics-key";
 
   private final Path directory;
   @AutoClose private final Shell shell;
@@ -70,6 +70,13 @@ final class ChartIT {
     "cluster.separate=racks, machines",
     "replicaCount=2, must be cluster.seeds (3) or more",
     "image.repository=, set image.repository",
+    "config.cluster.secret=0123456789abcdef, secret in secret",
+    "config.access\\.admin_key=qtr-admin-1, secret in access.admin_key",
+    "config.storages[0].password=123, secret in password",
+    "config.outboxes[0].url=postgres://u:p@db/app, secret in url",
+    "config.outboxes[0].url=postgres://db/app?password=p, secret in url",
+    "config.push.proxy=http://u:p@proxy:3128, secret in proxy",
+    "metrics.serviceMonitor.enabled=true, access.metricsKeyKey",
     "ingress.enabled=true, needs ingress.hosts",
     "httpRoute.enabled=true, needs httpRoute.parentRefs",
     "'httpRoute.enabled=true,httpRoute.parentRefs[0].name=a,tls.existingSecret=a', backendTLS",
@@ -91,6 +98,17 @@ final class ChartIT {
   void warnsOfRiskyValues(String value, String message) {
     assertThat(shell.run(Release.TEMPLATE + "--set '" + value + "'").lines())
         .anyMatch(line -> line.startsWith("# WARNING: ") && line.contains(message));
+  }
+
+  @Test
+  void takesVariablesInPlaceOfSecrets() {
+    String config =
+        """
+        --set-json 'config.outboxes=[{"url": "postgres://u:${A}@db:5432/app", "password": "${B}"},
+          {"url": "postgres://u@db:5432/app", "password-file": "/run/password"}]'\
+        """;
+
+    assertThat(Release.render(shell, config).settingsFile()).contains("${A}", "${B}");
   }
 
   @Test
@@ -218,6 +236,8 @@ final class ChartIT {
             "sixteen other characters",
             "cluster-secret",
             "sixteen characters",
+            "metrics-key",
+            Release.ADMIN_KEY.replace("admin", "metrics"),
             "admin-key",
             Release.ADMIN_KEY);
     return SettingsReader.read(

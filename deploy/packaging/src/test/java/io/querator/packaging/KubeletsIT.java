@@ -86,7 +86,8 @@ final class KubeletsIT {
   private static void loseAMachineForAWhile(CheckedLoad load) throws IOException {
     Kubelets.disconnect(shell, "node-4");
     shell.repeat(
-        "on-node 1 curl -fsS --max-time 2 querator:2319/metrics | grep -E '^cluster_partitions_not_serving 0(.0)?$'");
+        "on-node 1 curl -fsS --max-time 2 --oauth2-bearer $(kubectl get secret querator -o jsonpath={.data.admin-key} | base64 -d)"
+            + " querator:2319/metrics | grep -E '^cluster_partitions_not_serving 0(.0)?$'");
     load.check();
 
     Kubelets.reconnect(shell, "node-4");
@@ -121,7 +122,7 @@ final class KubeletsIT {
     awaitTheNameOfTheService();
 
     try (CheckedLoad load = new CheckedLoad(shell, directory.resolve("upgrades"), "tls.crt")) {
-      shell.run(UPGRADE, AWAIT_PODS);
+      shell.run(UPGRADE + "--set cluster.separate=none", AWAIT_PODS);
       load.check();
       assertThat(machines()).containsExactly("node-2", "node-2", "node-2");
       shell.eventually(() -> assertThat(doctor()).contains("node-2 holds a majority"));

@@ -32,14 +32,14 @@ final class PlacementIT {
   }
 
   @Test
-  void theDefaultNeedsOnlyOneMachine() {
-    assertThat(machinesOfPods(install("single", "a1", "replicaCount=3")))
+  void aTrialNeedsOnlyOneMachine() {
+    assertThat(machinesOfPods(install("single", "a1", "cluster.separate=none")))
         .containsExactly("a1", "a1", "a1");
   }
 
   @Test
   void anEvictedSeedWaitsForAMachineOfItsOwn() {
-    RunningRelease release = install("drain", "a1 a2 a3", "cluster.separate=machines");
+    RunningRelease release = install("drain", "a1 a2 a3", "replicaCount=3");
     List<String> before = machinesOfPods(release);
     assertThat(before).containsExactlyInAnyOrder("a1", "a2", "a3");
 
