@@ -23,7 +23,7 @@ import java.util.Optional;
 import java.util.stream.Stream;
 
 /// The kinds of [AccessRecord] and their stored form, which is JSON with a field for each
-/// component. Unknown fields are ignored, so that older versions can read newer records.
+/// component. Unknown fields are ignored, so that the previous release can read new records.
 enum AccessKind {
   NAMESPACE("namespace", Namespace.class),
   USER("user", User.class),

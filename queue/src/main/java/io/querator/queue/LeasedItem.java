@@ -9,8 +9,7 @@ import io.querator.storage.item.ItemExtra;
 ///
 /// @param attempts how often the item has been leased, including this lease
 /// @param deadline when the lease expires
-/// @param createdAt when the item was added to its queue, or 0 if it comes from an older node that
-///   does not report this
+/// @param createdAt when the item was added to its queue
 public record LeasedItem(
     ItemId id, int attempts, long deadline, long createdAt, ItemContent content) {
   public LeasedItem {

@@ -221,12 +221,12 @@ public final class Partition {
     return loop.countDue(until);
   }
 
-  /// Whether the partition has sent or received numbered batches, which 0.2.0 does not know.
+  /// Whether the partition has sent or received numbered batches.
   public boolean usesBatches() {
     return loop.usesBatches();
   }
 
-  /// Whether the partition has stored something that 0.3.0 would misread.
+  /// Whether the partition has a [io.querator.storage.state.JobFormatMark].
   public boolean usesJobFormat() {
     return loop.usesJobFormat();
   }

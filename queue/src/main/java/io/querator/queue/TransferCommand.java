@@ -89,7 +89,7 @@ public sealed interface TransferCommand<R> extends Command<R> {
   /// Asks a sender whether all its batches for the partition `target` are settled.
   record IsSettled(PartitionKey target) implements TransferCommand<Boolean> {}
 
-  /// Takes items with the protocol of 0.2.0, which recognizes each item by its own keys.
+  /// Takes items with the per-item protocol, which recognizes each item by its own keys.
   record LegacyTakeDead(List<TransferItem> dead) implements TransferCommand<Boolean> {
     public LegacyTakeDead {
       dead = List.copyOf(dead);

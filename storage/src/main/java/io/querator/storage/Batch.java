@@ -27,8 +27,7 @@ import org.jspecify.annotations.Nullable;
 /// @param keys new keys, none of which is stored yet
 /// @param removedKeys the hashes of [KeyEntry#KEPT] keys to delete
 /// @param lowWater a new low-water mark, or null. Neither of its parts may decrease
-/// @param state changes to the `state` table. The first change in a database locks out nodes of
-///   version 0.2.0 and older, so make none while such a node is in the cluster
+/// @param state changes to the `state` table. The first one raises the partition's format
 /// @param workBytes about how many bytes the database must move, or 0 if that is not known
 /// @param movedBytes the total size of the rows in `moves`, or 0 if that is not known
 public record Batch(

@@ -10,7 +10,7 @@ import org.jspecify.annotations.Nullable;
 /// row, whatever its size. Thread-safe.
 ///
 /// The checksum is the sum of a hash of each row. It needs nothing from writers, so it also shows
-/// changes by older versions, by hand, and by a restore.
+/// changes that were made by hand or by a restore.
 public final class Checksummed<T> {
   /// A row with the hash that the database has computed for it.
   public record Row<T>(T value, long hash) {}

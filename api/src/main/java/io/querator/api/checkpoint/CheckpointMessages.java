@@ -64,7 +64,7 @@ final class CheckpointMessages {
   }
 
   /// This error must have no `reason`. That is how `querator checkpoint once` recognizes a limit,
-  /// also in released versions, and it would otherwise repeat its step in every attempt.
+  /// and it would otherwise repeat its step in every attempt.
   private static ReplyException overLimit(String limit, String message) {
     return Refusals.invalid(message, Map.of("limit", limit));
   }

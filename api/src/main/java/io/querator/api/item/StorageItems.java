@@ -141,7 +141,7 @@ public final class StorageItems {
     return kept.phase() == JobPhase.COMPLETED ? placedAt : new JobHistory(chain).next(placedAt);
   }
 
-  /// Returns the item's state if it is one that clients before version 0.4.0 do not know.
+  /// Returns the item's `status`, which names the phases that `state` does not tell apart.
   public static Optional<String> status(ListedItem item) {
     return switch (item.phase()) {
       case CANCELLING, CANCELLED, WAITING_FOR_PARTS, WAITING_FOR_SIGNAL, SLEEPING ->

@@ -64,9 +64,7 @@ public record LeaseMessages(NodeClock clock) {
           message.setFirstLeasedAt(
               Timestamps.of(item.deadline() - Micros.of(request.leaseTimeout())));
         }
-        if (item.createdAt() != 0) {
-          message.setCreatedAt(times.createdAt());
-        }
+        message.setCreatedAt(times.createdAt());
       }
       answer.addItems(message);
     }

@@ -52,7 +52,7 @@ public final class FirstKey {
   public Optional<String> make() throws IOException {
     Files.deleteIfExists(unfinished);
     if (data.book().firstStart() != null) {
-      // The first node may have crashed before it locked older versions out of the database.
+      // The first node may have crashed before it raised the database's `oldest_reader`.
       tidyUp(data.begin(node, null));
       return Optional.empty();
     }

@@ -212,9 +212,8 @@ public final class ChainMemory {
         : keeps;
   }
 
-  /// Whether version 0.4.0, which would ignore the queue's failure handlers, could still open the
-  /// partition.
-  public boolean mustLockOut(QueueSettings settings) {
+  /// Whether the queue has failure handlers, and the partition lacks the mark of their format.
+  public boolean needsHandlerFormat(QueueSettings settings) {
     return !settings.keeping().failureHandlers().isEmpty()
         && !memory.checkpoints.usesLoopAndHandlerFormat();
   }

@@ -86,8 +86,8 @@ final class KeptDeaths {
     }
   }
 
-  /// Returns the records that this turn has not deleted, oldest first. A job has several only if
-  /// version 0.3.0 has redriven it.
+  /// Returns the records that this turn has not deleted, oldest first. A job has several only if a
+  /// redrive from before the job format left them behind.
   List<Row> of(String origin) {
     return byOrigin.getOrDefault(origin, List.of()).stream()
         .filter(row -> !turn.changes().takes(row.head().position()))

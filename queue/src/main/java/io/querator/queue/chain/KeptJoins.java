@@ -14,8 +14,8 @@ import java.util.Set;
 /// Hands the results of a job's parts to the [JoinSweep] when the job's kept row is deleted. Owned
 /// by the partition loop.
 ///
-/// Version 0.3.0 may have owned the partition in between. It deletes kept rows without knowing of
-/// their [KeptJoinRecord]s, so expired records are found by their order, and not through the rows.
+/// Stored data can have a [KeptJoinRecord] whose kept row is gone, so expired records are found by
+/// their order, and not through the rows.
 final class KeptJoins {
   private static final int PAGE = 250;
 

@@ -13,8 +13,8 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /// Adds the [LocationRecord]s that older items lack: those that moved before their queue had
-/// `keep`, and those that version 0.3.0 has redriven. It reads the unfinished items once, a page in
-/// each turn. Afterwards no lookup has to scan. Owned by the partition loop.
+/// `keep`, and those that were redriven before the job format. It reads the unfinished items once,
+/// a page in each turn. Afterwards no lookup has to scan. Owned by the partition loop.
 public final class LocationBackfill {
   private static final int PAGE_ROWS = 500;
 

@@ -103,7 +103,7 @@ public final class RedriveArrivals {
     return added;
   }
 
-  /// Adds the death of a job that died under version 0.3.0, which recorded no events.
+  /// Adds the death of a job that was stored without a history of events.
   private ItemChain withDeath(ItemChain chain, List<KeptDeaths.Row> records) {
     JobHistory history = new JobHistory(chain);
     if (records.isEmpty() || history.death().isPresent()) {

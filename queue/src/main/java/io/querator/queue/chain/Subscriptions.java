@@ -266,8 +266,8 @@ public final class Subscriptions {
     if (cursor.ended && cursor.until != null) {
       cursor.ended = subscription.isOver(cursor.until);
     } else if (cursor.ended && turn.memory().chains.kept > 0) {
-      // Versions before 0.5.0 left the cursor after its last page, including the rows beyond
-      // `until`.
+      // A cursor that was stored without `until` is after its last page, which can include rows
+      // beyond `until`.
       cursor.after = Math.min(cursor.after, firstEndedFrom(until(subscription), turn) - 1);
     }
     cursor.until = subscription.until();

@@ -27,7 +27,7 @@ import org.jspecify.annotations.Nullable;
 /// Maintains the [KeptTenantRecord]s of a partition. A record is written and deleted in the same
 /// commit as its kept row, and a row without a tenant has none. Owned by the partition loop.
 ///
-/// Versions before 0.5.0 neither write nor delete these records. After such an owner, a *repair*
+/// Kept rows may have been written and deleted before this index existed. In that case, a *repair*
 /// deletes the records whose rows are gone, and then adds the missing ones, a page in each turn. It
 /// starts only when a job with a tenant is kept or a search asks for a tenant, so a queue without
 /// tenants reads nothing for it.

@@ -37,8 +37,8 @@ public final class CronSchedules {
   private final long clockOffset;
   private final CacheShare share;
 
-  /// The low-water mark, below which rows count as deleted. It is above a schedule's row only if an
-  /// older version has cleared the queue.
+  /// The low-water mark, below which rows count as deleted. It is above a schedule's row only if
+  /// the queue was cleared by a writer that did not know schedules.
   private final long mark;
 
   private long bytes;
@@ -76,7 +76,7 @@ public final class CronSchedules {
     this.clockOffset = clockOffset;
   }
 
-  /// Whether `head` is the row of a schedule that an older version has cleared.
+  /// Whether `head` is the row of a schedule that is below the low-water mark.
   public boolean isObsolete(ItemHead head) {
     return head.isCronSchedule() && head.position() < mark;
   }

@@ -198,7 +198,7 @@ public final class PartitionLoop {
     return publisher.usesBatches();
   }
 
-  /// Whether the partition has stored something that 0.3.0 would misread. Thread-safe.
+  /// Whether the partition has a [io.querator.storage.state.JobFormatMark]. Thread-safe.
   public boolean usesJobFormat() {
     return publisher.usesJobFormat();
   }

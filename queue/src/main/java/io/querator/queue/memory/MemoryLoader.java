@@ -75,8 +75,8 @@ public final class MemoryLoader {
       leases.removeIf(memory.layout::load);
       leases.removeIf(memory.limit.versionRecord::load);
       boolean hasMarks = leases.removeIf(memory::loadLowWaterRecord);
-      // After a downgrade the records may be missing, because an older version deletes them. It
-      // keeps the rows in subqueues, so look for those too.
+      // Stored data can have rows in subqueues without their low-water records, so look for the
+      // rows too.
       boolean hasSubqueueRows = notQueued(hasMarks && opened.mayHaveState());
       if (hasMarks || hasSubqueueRows) {
         memory.foundSubqueues();

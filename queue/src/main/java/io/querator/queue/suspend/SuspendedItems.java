@@ -17,9 +17,9 @@ import org.jspecify.annotations.Nullable;
 
 /// Counts a partition's suspended items. Owned by the partition loop.
 ///
-/// The counts are not stored, because older versions would not maintain them. After a load, the
-/// delayed rows are read page by page in the order of their due times. Meanwhile a turn only counts
-/// its changes to rows that the search has already passed.
+/// The counts are not stored. After a load, the delayed rows are read page by page in the order of
+/// their due times. Meanwhile a turn only counts its changes to rows that the search has already
+/// passed.
 public final class SuspendedItems {
   private static final int PAGE_ROWS = 500;
 

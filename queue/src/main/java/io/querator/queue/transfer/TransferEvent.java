@@ -51,7 +51,7 @@ public sealed interface TransferEvent {
   /// The queue that `rows` were meant for does not exist.
   record NoSuchQueue(String queue, List<ItemHead> rows) implements TransferEvent {}
 
-  /// The protocol of 0.2.0 has delivered these rows.
+  /// The per-item protocol has delivered these rows.
   ///
   /// @param runs by position, the results of the cron runs among the rows
   record LegacyDelivered(TransferTarget target, List<ItemHead> rows, Map<Long, CronRun.Ended> runs)

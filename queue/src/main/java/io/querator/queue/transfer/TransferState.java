@@ -87,12 +87,12 @@ public final class TransferState {
     return entries;
   }
 
-  /// Whether the partition has sent or received numbered batches, so that no older node can own it.
+  /// Whether the partition has sent or received numbered batches.
   public boolean usesBatches() {
     return start != null || !receipts.isEmpty() || !outboxReceipts.isEmpty();
   }
 
-  /// Whether a row must be delivered with the protocol of 0.2.0.
+  /// Whether a row must be delivered with the per-item protocol.
   ///
   /// An owner that has been replaced can still read the rows that its successor has queued. It must
   /// not deliver them this way, because this protocol sends without committing first.

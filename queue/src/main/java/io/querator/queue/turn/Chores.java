@@ -47,7 +47,7 @@ public final class Chores {
           onlyIf(
               (memory, _) -> memory.chains.isInUse(),
               timed(
-                  (memory, settings) -> nowIf(memory.chains.mustLockOut(settings)),
+                  (memory, settings) -> nowIf(memory.chains.needsHandlerFormat(settings)),
                   (_, turn) -> turn.context().useLoopAndHandlerFormat()),
               timed(
                   (memory, _) -> memory.chains.suspended.nextStep(),

@@ -155,7 +155,8 @@ public final class TurnContext {
     return cancels;
   }
 
-  /// Locks version 0.3.0 out, because this turn stores something that it would misread.
+  /// Writes the [JobFormatMark]. A turn must call this if it stores a record that is only loaded
+  /// when the partition has that mark.
   public void useJobFormat() {
     if (!memory.usesJobFormat()) {
       memory.markJobFormat();
@@ -163,7 +164,7 @@ public final class TurnContext {
     }
   }
 
-  /// Like [#useJobFormat], and locks version 0.4.0 out too.
+  /// Like [#useJobFormat], and writes [JobFormatMark#LOOPS] too.
   public void useLoopAndHandlerFormat() {
     useJobFormat();
     if (!memory.checkpoints.usesLoopAndHandlerFormat()) {
@@ -172,7 +173,7 @@ public final class TurnContext {
     }
   }
 
-  /// Locks version 0.7.0 out, because it would ignore `strict_order` and let items die.
+  /// Writes [JobFormatMark#STRICT_ORDER].
   void useStrictOrderFormat() {
     memory.markStrictOrderFormat();
     changes.putState(JobFormatMark.STRICT_ORDER);

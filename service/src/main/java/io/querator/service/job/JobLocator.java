@@ -31,8 +31,8 @@ import org.jspecify.annotations.Nullable;
 /// only if it has no row for the job, or only the record of a death. For example, a job that died
 /// in a draining partition is redriven into another one, and its live row there takes precedence.
 ///
-/// A lookup fails if a partition that it needs is unavailable, or is owned by a node older than
-/// 0.4.0. It fails with [Reason#TIMEOUT] if a scan does not finish by the deadline.
+/// A lookup fails if a partition that it needs is unavailable. It fails with [Reason#TIMEOUT] if a
+/// scan does not finish by the deadline.
 public final class JobLocator {
   private static final int SCANS_MAX = 2;
 

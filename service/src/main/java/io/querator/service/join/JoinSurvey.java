@@ -130,7 +130,7 @@ public final class JoinSurvey {
     for (Search search : lacking()) {
       targets.addAll(search.join.targets(service.queues()).values());
       if (search.join.split().targets().anchors().isEmpty()) {
-        // Version 0.3.0 did not record the queues. The search may end before it has seen all.
+        // The split was stored without its queues. The search may end before it has seen all.
         Stream.ofNullable(service.queues().find(slot.queue())).forEach(targets::add);
         targets.addAll(service.queues().all());
       }

@@ -215,7 +215,7 @@ public final class AffinityCalls {
         .orElse(view.slots().getFirst());
   }
 
-  /// Delivers redriven items, all of which have an affinity key, using the protocol of 0.2.0. Each
+  /// Delivers redriven items, all of which have an affinity key, using the per-item protocol. Each
   /// item is added only once, even if it is sent repeatedly.
   ///
   /// @param taken is called for each item that has arrived, with the index of its partition

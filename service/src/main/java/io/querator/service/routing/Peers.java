@@ -142,7 +142,7 @@ public interface Peers {
   /// message.
   List<StorageTrouble> troubles(NodeId other);
 
-  /// Asks another node for its own findings and its load. A node before version 0.5.0 has neither.
+  /// Asks another node for its own findings and its load.
   ///
   /// @throws io.querator.cluster.link.PeerException if the node does not answer
   NodeReport report(NodeId other);

@@ -39,7 +39,6 @@ public final class ClusterFindings {
   private final Storages storages;
   private final PeerFindings peers;
   private final MissingSeeds missingSeeds = new MissingSeeds();
-  private final DuplicateNodes duplicates = new DuplicateNodes();
   private final Overloads overloads = new Overloads();
 
   /// Since when each partition has failed every check, by [System#nanoTime].
@@ -76,16 +75,10 @@ public final class ClusterFindings {
     service.findings().add(this::replacedProcesses);
     // A node that has not joined knows no owners, and would report partitions that are served.
     service.member().whenAdmitted().thenRun(() -> thread.runOnBeat(INTERVAL, this::check));
-    // Until then, a seed node replays its Raft log, which may contain old duplicates.
-    service.member().whenAdmitted().thenRun(this::watchNames);
   }
 
   private List<Finding> replacedProcesses() {
     return service.member().replacedProcesses().stream().map(DuplicateNodes::finding).toList();
-  }
-
-  private void watchNames() {
-    service.member().onChange(view -> duplicates.see(view.members(), System.nanoTime()));
   }
 
   /// Returns the findings of all nodes, the critical ones first. Those of other nodes are a few
@@ -96,8 +89,7 @@ public final class ClusterFindings {
     Stream.of(
             service.findings().current(),
             missingSeeds.findings(),
-            SharedMachine.findings(seeds().seeds(), seedReports()),
-            duplicates.findings(System.nanoTime()))
+            SharedMachine.findings(seeds().seeds(), seedReports()))
         .flatMap(List::stream)
         .forEach(one -> all.add(new Reported(service.member().node(), one)));
     peers

@@ -9,8 +9,8 @@ import org.jspecify.annotations.Nullable;
 
 /// What a node regularly tells the other nodes about itself.
 ///
-/// @param load null if the node has just started, or is older than 0.7.0
-/// @param seed null if the node is older than 0.8.0
+/// @param load null if the node has just started
+/// @param seed null in a report that has only findings
 public record NodeReport(List<Finding> findings, @Nullable NodeLoad load, @Nullable Seed seed) {
   public static final NodeReport EMPTY = new NodeReport(List.of(), null, null);
 

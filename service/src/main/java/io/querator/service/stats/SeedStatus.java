@@ -31,7 +31,7 @@ public record SeedStatus(
 
   /// @param configured this node's seed list
   /// @param members the nodes in the ownership table
-  /// @param reports a member without a report counts, because older versions send none
+  /// @param reports a member without a report counts, because it may not have been asked yet
   /// @param unreachable whether this node's questions to a member keep failing. The two nodes could
   ///   then not vote for each other, even if both reach the leader
   static SeedStatus ledBy(

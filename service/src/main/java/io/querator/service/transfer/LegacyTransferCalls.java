@@ -29,7 +29,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Sends items with the protocol of 0.2.0, to this node or another. Thread-safe.
+/// Sends items with the per-item protocol, to this node or another. Thread-safe.
 final class LegacyTransferCalls implements LegacyTransfers {
   private static final int TAKEN_MAX = 100_000;
   private static final Logger log = LoggerFactory.getLogger(LegacyTransferCalls.class);

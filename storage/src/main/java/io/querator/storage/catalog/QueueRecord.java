@@ -47,7 +47,7 @@ public record QueueRecord(
   }
 
   /// The pauses of the queue and its tenants. A pause whose start was not recorded, because the
-  /// queue was created with it or an older version wrote the record, counts from the last update.
+  /// queue was created with it or the record has no history of pauses, counts from the last update.
   public PauseHistory pauses() {
     return definition.pauses().follow(definition, Micros.of(updatedAt));
   }

@@ -98,7 +98,7 @@ public record Redrive(
       this(kind, reference, error, null, null, null, cameBefore, null, null);
     }
 
-    /// Whether it has a field that versions before 0.4.0 do not know.
+    /// Whether it is stored as a `job_redrive`.
     public boolean hasJobFields() {
       return parent != null || resume != null;
     }
@@ -108,8 +108,8 @@ public record Redrive(
       return resume == null ? chain.hadCheckpoints() : resume && chain.hasProgress();
     }
 
-    /// Whether it has a filter that versions before 0.3.0 do not know.
-    public boolean hasNewerFilters() {
+    /// Whether it is stored as a `filtered_redrive`, unless it [#hasJobFields].
+    public boolean hasExtendedFilters() {
       return errorContains != null || cause != null || ids != null;
     }
 

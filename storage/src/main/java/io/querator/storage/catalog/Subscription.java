@@ -34,7 +34,7 @@ public record Subscription(
     return anchor == other.anchor && Objects.equals(sinceIfSet(), other.sinceIfSet());
   }
 
-  /// A request's time in the year 1 means unset, but versions up to 0.6.0 have stored it.
+  /// A request's time in the year 1 means unset, but a stored subscription can have it.
   private @Nullable Instant sinceIfSet() {
     return since == null || since.isBefore(YEAR_2) ? null : since;
   }

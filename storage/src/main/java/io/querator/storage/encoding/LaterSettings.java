@@ -25,9 +25,9 @@ import org.jspecify.annotations.Nullable;
 /// The names of the components are therefore part of the stored format, unless `@JsonProperty`
 /// gives another name. `LaterSettingsTest` pins them.
 ///
-/// @param filteredRedrive a redrive with filters that versions before 0.3.0 do not know. It is
-///   stored under another name, because those versions would ignore the filters and move all items
-/// @param jobRedrive likewise, a redrive with fields that versions before 0.4.0 do not know
+/// @param filteredRedrive the redrive if it selects by ids, by a cause or by a part of the error.
+///   At most one of the three redrives is set
+/// @param jobRedrive the redrive if it has a `parent` or `resume`
 public record LaterSettings(
     @JsonUnwrapped RetryRule retries,
     @JsonUnwrapped Pause pause,
@@ -44,7 +44,7 @@ public record LaterSettings(
   public static LaterSettings of(QueueDefinition definition) {
     Redrive redrive = definition.redrive();
     boolean ofJobs = redrive != null && redrive.selection().hasJobFields();
-    boolean filtered = redrive != null && redrive.selection().hasNewerFilters();
+    boolean filtered = redrive != null && redrive.selection().hasExtendedFilters();
     return new LaterSettings(
         definition.retries(),
         definition.pause(),

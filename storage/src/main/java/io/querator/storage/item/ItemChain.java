@@ -63,7 +63,7 @@ public record ItemChain(
   /// @param number the index among the parts, from 0
   /// @param required whether the join keeps waiting for the part while it is a dead letter
   /// @param ancestors the [ItemExtra#partOf] of the parent. Of a long list, the nearest ones and
-  ///   the root are kept. Version 0.3.0 did not store them
+  ///   the root are kept. Empty in a part from before the job format
   /// @param laterRuns the [JobRuns] of the parent and the ancestors that were not in their first
   ///   run
   public record Part(
@@ -95,8 +95,8 @@ public record ItemChain(
   /// @param join the position at which the item waits, or has waited, for these parts
   /// @param completed like `failed`, this is stored only when the item ends. Until then, the counts
   ///   are in a [io.querator.storage.state.JoinRecord]
-  /// @param queues the queues to which this split and all earlier ones have sent parts. Version
-  ///   0.3.0 did not store them
+  /// @param queues the queues to which this split and all earlier ones have sent parts. Empty in a
+  ///   split from before the job format
   /// @param requireSuccess whether the parts are [Part#required]
   /// @param gather the name of the checkpoint for the combined results, or empty
   @JsonInclude(JsonInclude.Include.ALWAYS)
@@ -112,7 +112,7 @@ public record ItemChain(
       String gather,
       PartTargets targets) {
     public Split {
-      // Version 0.3.0 neither writes nor replaces the targets.
+      // A split from before the job format has no targets, or those of an earlier split.
       targets = targets == null || targets.join() != join ? PartTargets.UNKNOWN : targets;
       queues = List.copyOf(queues);
     }
@@ -219,7 +219,6 @@ public record ItemChain(
   /// The deduplication rule that applies when an item arrives.
   ///
   /// @param during `waiting`, `not_done` or `within`
-  /// @param protectsStarted version 0.4.0 ignores it
   public record Dedup(
       String during,
       long windowMicros,
@@ -383,7 +382,7 @@ public record ItemChain(
   }
 
   /// Whether an encoded [ItemExtra] is that of a required part, or of a dead letter that had
-  /// checkpoints. Version 0.3.0 would ignore both facts. Most items are not decoded to find out.
+  /// checkpoints. Most items are not decoded to find out.
   public static boolean needsJobFormat(byte @Nullable [] extra) {
     if (!contains(extra, "\"required\"") && !contains(extra, "\"had_checkpoints\"")) {
       return false;

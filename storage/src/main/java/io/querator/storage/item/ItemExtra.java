@@ -74,9 +74,9 @@ public record ItemExtra(
 
   /// Why and when an item was dead-lettered.
   ///
-  /// @param from the source queue, or empty if an older version sent the item
+  /// @param from the source queue, or empty if it was not stored
   /// @param at in microseconds since 1970
-  /// @param attempts how often it was leased in that queue, or 0 if an older version sent it
+  /// @param attempts how often it was leased in that queue, or 0 if that was not stored
   public record Death(String from, String reason, long at, int attempts) {
     public static final Death NONE = new Death("", "", 0, 0);
 

@@ -36,8 +36,7 @@ public record ItemHead(
   /// `dueAt` of a row that waits to be sent to the dead-letter queue.
   public static final long NEVER = Long.MAX_VALUE;
 
-  /// `dueAt` of a row that a redrive or a schedule is sending to another partition. Older releases
-  /// treat it as scheduled for the far future, and keep it.
+  /// `dueAt` of a row that a redrive or a schedule is sending to another partition.
   public static final long REDRIVEN = NEVER - 1;
 
   /// `expireAt` of an [#unreadable] head.

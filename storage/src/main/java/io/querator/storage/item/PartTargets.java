@@ -14,8 +14,8 @@ import java.util.zip.InflaterInputStream;
 
 /// Records to which queue a split has sent each of its parts.
 ///
-/// @param join the [ItemChain.Split#join] of the split. On MySQL, this record outlives its split if
-///   version 0.3.0 executes the next one
+/// @param join the [ItemChain.Split#join] of the split. On MySQL, this record has outlived its
+///   split if the next split was stored without targets
 /// @param anchors the [ItemChain.Send#anchor] of each queue, or empty if the queues are not known
 /// @param order one byte for each part, which is an index into `anchors`, compressed with zlib and
 ///   encoded in base64. Empty unless there are several queues

@@ -183,7 +183,7 @@ final class MongoAccessLog implements AccessLog {
         });
   }
 
-  /// Does nothing, because on MongoDB there is no schema version that older releases check.
+  /// Does nothing, because MongoDB has no schema version.
   @Override
   public void closeToOlderPrograms() {}
 

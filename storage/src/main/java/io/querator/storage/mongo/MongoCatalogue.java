@@ -39,9 +39,8 @@ public final class MongoCatalogue implements Catalogue {
   /// Differs from all real versions, so that nodes read the definition and report the damage.
   private static final long DAMAGED_VERSION = -1;
 
-  /// The settings of a queue with `strict_order` are nested under this name, which older versions
-  /// cannot decode. MongoDB has no schema version that keeps such a node from starting, and it
-  /// would drop the setting with its next change of the queue.
+  /// The settings of a queue with `strict_order` are nested under this name. It is part of the
+  /// stored format.
   private static final String LOCKED = "needs_version_0_8";
 
   private final Collections collections;

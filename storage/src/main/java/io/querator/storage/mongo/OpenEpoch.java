@@ -102,9 +102,10 @@ final class OpenEpoch {
     return format() >= LogRecord.Open.STATE_FORMAT;
   }
 
-  /// Raises the format before the partition's first change of state, so that older versions refuse
-  /// to open the partition. This needs no fence. A new owner reads the opening after it has seen
-  /// the last turn, so it finds the raised format if that turn or an earlier one changed state.
+  /// Raises the format before the partition's first change of state, so that a node without that
+  /// format refuses the partition. This needs no fence. A new owner reads the opening after it has
+  /// seen the last turn, so it finds the raised format if that turn or an earlier one changed
+  /// state.
   void allowState(StateChanges changes) {
     int needed =
         switch (changes.format()) {

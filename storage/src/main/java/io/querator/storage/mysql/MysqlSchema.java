@@ -286,7 +286,7 @@ final class MysqlSchema {
     }
   }
 
-  /// Versions up to 0.6.0 created `applied_at` as a TIMESTAMP, which ends in January 2038. Only a
+  /// An existing table can have `applied_at` as a TIMESTAMP, which ends in January 2038. Only a
   /// migration writes that column, so it is changed just before the next one.
   private boolean hasTimestampColumn(Connection connection) throws SQLException {
     String sql =
@@ -294,7 +294,8 @@ final class MysqlSchema {
     return Query.of(sql, tables.database()).exists(connection);
   }
 
-  /// Versions up to 0.2.0 accepted a database in which another program has a table `state`.
+  /// A schema from before the table `state` may share its database with a foreign table of that
+  /// name.
   private boolean hasForeignStateTable(Connection connection) throws SQLException {
     String sql =
         "SELECT 1 FROM information_schema.columns WHERE table_schema = ? AND table_name = 'state' AND column_name = 'partition_key'";

@@ -18,7 +18,7 @@ public record Fence(
     long version,
     @Nullable UUID incarnation,
     @Nullable String owner) {
-  /// The format of a new partition, which every released version can open.
+  /// The format of a new partition.
   public static final int INITIAL_FORMAT = 1;
 
   /// The format of a partition once a turn has changed its `state` table.

@@ -4,7 +4,7 @@ import io.querator.storage.Markers;
 import java.nio.ByteBuffer;
 
 /// Keeps markers in the `state` table, under partition 0 and kind 0. No partition's records have
-/// that kind, so nodes of older versions never read them. Thread-safe.
+/// that kind, so no partition reads them. Thread-safe.
 public final class SqlMarkers implements Markers {
   private final ConnectionPool pool;
   private final String insert;

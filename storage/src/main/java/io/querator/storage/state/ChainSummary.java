@@ -21,8 +21,7 @@ import java.util.Optional;
 ///   [LocationRecord], or 0 if the queue has no `keep`
 /// @param nestedQueues the queues to which parts in this partition have sent parts of their own
 /// @param indexedFrom the position number from which every kept row with a tenant has a
-///   [KeptTenantRecord]. Versions before 0.5.0 drop this field when they add or delete a kept row,
-///   so 0 means that records may be missing, or may have outlived their rows
+///   [KeptTenantRecord]. If it is 0, such records may be missing, or may have outlived their rows
 /// @param tenantKeys whether such records are known to have been written
 public record ChainSummary(
     long kept,
@@ -72,7 +71,7 @@ public record ChainSummary(
   }
 
   /// Returns the record that preserves a damaged summary when a rebuilt one replaces it. Its name
-  /// sorts after that of [#KEY], because older versions read only the first record of the kind.
+  /// sorts after that of [#KEY], so the summary stays the first record of its kind.
   ///
   /// @param number unique within the partition
   public static StateEntry damagedCopy(StateEntry damaged, long number) {

@@ -2,18 +2,22 @@ package io.querator.storage.state;
 
 import io.querator.storage.encoding.StoredJson;
 
-/// Marks a partition that has stored something which version 0.3.0 would misread, such as a
-/// cancellation or a checkpoint. The batch that writes this record locks that version out.
+/// Marks a partition that uses the *job format*: cancellations, aliases, checkpoints or parked
+/// jobs.
+///
+/// An owner loads and cleans up those records only if the partition has this mark, so the batch
+/// that stores the first of them must write it. Each mark also raises the partition's format, so a
+/// node that does not know the format refuses to open the partition.
 public record JobFormatMark() {
   public static final StateKey KEY = new StateKey(StateKind.JOB_FORMAT, "mark");
 
-  /// A second mark, which locks out version 0.4.0 once a loop or a large checkpoint is stored, or
-  /// the queue has a failure handler.
+  /// A second mark, for a partition that has stored a loop or a large checkpoint, or whose queue
+  /// has had a failure handler.
   public static final StateEntry LOOPS =
       new StateEntry(
           new StateKey(StateKind.JOB_FORMAT, "loops"), StoredJson.write(new JobFormatMark()));
 
-  /// A third mark, which locks out version 0.7.0 once the queue has `strict_order`.
+  /// A third mark, for a partition whose queue has had `strict_order`.
   public static final StateEntry STRICT_ORDER =
       new StateEntry(
           new StateKey(StateKind.JOB_FORMAT, "strict_order"),

@@ -106,8 +106,8 @@ public sealed interface LeaseRecord {
     }
   }
 
-  /// @param spare an otherwise unused number below `id`. Released versions take a row that lists
-  ///   only its own id for a [Seal]
+  /// @param spare an otherwise unused number below `id`. A row that lists only its own id is the
+  ///   stored form of a [Seal]
   record Version(long id, LeaseRecordKind kind, long spare, long version) implements LeaseRecord {
     @Override
     public StoredLease encode() {

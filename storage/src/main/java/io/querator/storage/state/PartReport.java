@@ -12,7 +12,7 @@ import io.querator.storage.item.ItemContent;
 /// @param origin the first id of the part, or empty if it never reached its queue
 /// @param error the part's last error, or empty
 
-/// @param queue the part's queue, or empty if version 0.3.0 has written the report
+/// @param queue the part's queue, or empty in a report from before the job format
 /// @param parts the number of parts of the part's own last split, or 0
 public record PartReport(
     String parent,

@@ -2,8 +2,8 @@ package io.querator.storage.state;
 
 import java.util.List;
 
-/// The partition has received a single item from another partition, as released versions send dead
-/// letters, redriven items and runs of schedules.
+/// The partition has received a single item from another partition, as the per-item protocol sends
+/// dead letters, redriven items and runs of schedules.
 ///
 /// The record is stored twice. The row of [#hash] stays until the sender has deleted its own row.
 /// The row of [#lateHash] stays for 15 minutes, to recognize a repeat from the sender's previous

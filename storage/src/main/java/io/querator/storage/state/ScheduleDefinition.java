@@ -26,7 +26,7 @@ public record ScheduleDefinition(
   public record Timing(String cron, Duration every, String timeZone) {
     private static final Pattern EXTENDED = Pattern.compile("(?i)\\?|\\bL\\b");
 
-    /// Whether `cron` uses `L` or `?`, which nodes below feature level 6 cannot parse.
+    /// Whether `cron` uses `L` or `?`, which changes how the schedule is stored.
     public boolean isExtended() {
       return EXTENDED.matcher(cron).find();
     }

@@ -5,8 +5,7 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /// The client ids and unique keys that the SQS adapter uses. A partition recognizes them in order
-/// to apply the rules of SQS. They are stored, and are the same since version 0.3.0, so their forms
-/// must not change.
+/// to apply the rules of SQS. They are stored, so their forms must not change.
 public final class SqsNames {
   private static final String CLIENT_PREFIX = "sqs/";
   private static final Pattern CLIENT = Pattern.compile(CLIENT_PREFIX + "[^/]+/[^/]*:[0-9]+");

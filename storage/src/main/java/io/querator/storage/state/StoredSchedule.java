@@ -30,10 +30,9 @@ public record StoredSchedule(ScheduleDefinition definition, ScheduleProgress pro
   private static final String SKIPPED_AT = "skipped_at_micros";
   private static final String MISSED_AT = "missed_at_micros";
 
-  /// Stored as the time zone of an [extended][ScheduleDefinition.Timing#isExtended] expression. An
-  /// older node cannot open a partition with an expression that it cannot parse. But it checks the
-  /// zone first, and for an unknown zone it logs the name and only leaves that schedule out.
-  private static final String TOO_NEW = "this cron expression needs feature level 6";
+  /// Stored as the time zone of an [extended][ScheduleDefinition.Timing#isExtended] expression. The
+  /// text is part of the stored format.
+  private static final String EXTENDED_CRON = "this cron expression needs feature level 6";
 
   public static StoredSchedule decode(ItemContent row) {
     JsonNode json = extra(row).path(SCHEDULE);
@@ -84,7 +83,7 @@ public record StoredSchedule(ScheduleDefinition definition, ScheduleProgress pro
         .put(SKIPPED_AT, progress.skippedAt())
         .put(MISSED_AT, progress.missedAt());
     if (definition.timing().isExtended()) {
-      json.put(TIME_ZONE, TOO_NEW).put(EXTENDED_TIME_ZONE, definition.timing().timeZone());
+      json.put(TIME_ZONE, EXTENDED_CRON).put(EXTENDED_TIME_ZONE, definition.timing().timeZone());
     }
     return new ItemContent(
         item.kind(), item.reference(), item.encoding(), item.payload(), ItemExtra.write(extra));

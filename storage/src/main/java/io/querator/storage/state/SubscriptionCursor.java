@@ -15,8 +15,8 @@ import org.jspecify.annotations.Nullable;
 /// @param behindSince about when the first item that is not handled yet has ended, by the
 ///   database's clock, or 0 if there is none
 /// @param ended whether the cursor has reached the subscription's `until`
-/// @param until the subscription's `until` when the cursor was written. Versions before 0.5.0 did
-///   not store it
+/// @param until the subscription's `until` when the cursor was written. A stored cursor can lack it
+///   although it has ended
 /// @param skipped the positions of the damaged rows up to `after`, which are copied after their
 ///   repair
 public record SubscriptionCursor(

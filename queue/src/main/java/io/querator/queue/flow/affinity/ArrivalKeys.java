@@ -18,7 +18,7 @@ import java.util.List;
 public final class ArrivalKeys {
   private ArrivalKeys() {}
 
-  /// @param command a produce, an import, or a transfer in the protocol of 0.2.0
+  /// @param command a produce, an import, or a transfer in the per-item protocol
   /// @param item the index of the item in `command`
   /// @return the hashes to look up. For a produce, the first hash is the one to write
   public static List<KeyHash> of(

@@ -16,7 +16,7 @@ import io.querator.storage.item.ItemHead;
 import io.querator.storage.state.KeyEntry;
 import io.querator.storage.state.ReceivedRecord;
 
-/// Takes items that were sent with the protocol of 0.2.0. Owned by the partition loop; lives for
+/// Takes items that were sent with the per-item protocol. Owned by the partition loop; lives for
 /// one turn.
 public record LegacyArrivals(TurnContext turn, IncomingItems incoming, TransferTargets targets) {
   public boolean take(TransferCommand.LegacyTakeDead command) {

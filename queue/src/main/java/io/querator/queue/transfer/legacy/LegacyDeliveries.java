@@ -16,7 +16,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 
-/// Sends rows with the protocol of 0.2.0. Runs on a background thread and blocks.
+/// Sends rows with the per-item protocol. Runs on a background thread and blocks.
 public record LegacyDeliveries(LegacyTransfers targets) {
   /// @param rows for one queue, in order
   public List<TransferEvent> send(List<OutgoingRow> rows) {

@@ -8,7 +8,7 @@ import io.querator.storage.state.KeyHash;
 import java.util.List;
 import java.util.Optional;
 
-/// How a partition reaches its targets with the protocol of 0.2.0. All methods block.
+/// How a partition reaches its targets with the per-item protocol. All methods block.
 public interface LegacyTransfers {
   /// Delivers `items`. The target takes each item once, however often it is sent.
   Delivery deliver(TransferTarget target, List<TransferItem> items);

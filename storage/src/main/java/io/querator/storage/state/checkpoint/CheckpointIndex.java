@@ -50,7 +50,7 @@ public record CheckpointIndex(
   private static final int ID_LENGTH = 22;
 
   public CheckpointIndex {
-    usage = requireNonNullElse(usage, JobUsage.NONE); // Version 0.4.0 does not store it.
+    usage = requireNonNullElse(usage, JobUsage.NONE); // A stored index can lack it.
     loops = List.copyOf(loops);
   }
 

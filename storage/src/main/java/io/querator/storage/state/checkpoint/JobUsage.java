@@ -3,8 +3,7 @@ package io.querator.storage.state.checkpoint;
 /// How much a job has used of its two allowances. One is for the signals that it was sent, and one
 /// is for everything that its workers write, so a sender cannot keep a step from being stored.
 ///
-/// Version 0.4.0 did not tell the two apart, so the checkpoints that it wrote count towards
-/// neither.
+/// Checkpoints that were stored without a usage count towards neither.
 ///
 /// @param hadLarge whether the job has ever stored a large value, which must then be deleted too
 public record JobUsage(int steps, int stepBytes, int signals, int signalBytes, boolean hadLarge) {

@@ -4,8 +4,7 @@ import io.querator.storage.encoding.StoredJson;
 import io.querator.storage.item.ItemContent;
 
 /// Informs the partition in which a job has died that a redrive has put the job into another
-/// partition of the same queue. The notice travels like a report about a part. Version 0.3.0 reads
-/// it as a report for an unknown join, and drops it.
+/// partition of the same queue. The notice travels like a report about a part.
 ///
 /// @param diedAt see [JobHistory#diedAt]. The record of a later death is not affected
 public record RedriveNotice(String origin, long diedAt) {
