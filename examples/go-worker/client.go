@@ -30,7 +30,6 @@ func newClient() (*api.Client, error) {
 		cmp.Or(os.Getenv("QUERATOR_URL"), "http://localhost:2319"),
 		api.WithHTTPClient(&http.Client{Timeout: requestTimeout}),
 		api.WithRequestEditorFn(func(_ context.Context, request *http.Request) error {
-			request.Header.Set("Accept", "application/json;fields=all")
 			if key := os.Getenv("QUERATOR_API_KEY"); key != "" {
 				request.Header.Set("Authorization", "Bearer "+key)
 			}

@@ -30,8 +30,6 @@ public final class RequestContext {
   private final Caller caller;
   private final Instant arrival;
   private Duration timeLimit;
-  private boolean timeoutOptional = true;
-  private boolean optionalFields = true;
   private boolean optedIn = true;
   private @Nullable String idempotencyKey;
   private String spanParent = "";
@@ -60,7 +58,7 @@ public final class RequestContext {
     timeLimit = CallTime.limitOf(caller);
   }
 
-  /// The context of a call that begins now, and whose answer has all fields.
+  /// The context of a call that begins now.
   public static RequestContext of(Caller caller) {
     return of(caller, Instant.now());
   }
@@ -92,11 +90,8 @@ public final class RequestContext {
     return this;
   }
 
-  /// Says what the client accepts; see the methods of the same names.
-  public RequestContext withAccepted(
-      boolean timeoutOptional, boolean optionalFields, boolean optedIn) {
-    this.timeoutOptional = timeoutOptional;
-    this.optionalFields = optionalFields;
+  /// See [#optedIn].
+  public RequestContext withOptedIn(boolean optedIn) {
     this.optedIn = optedIn;
     return this;
   }
@@ -232,19 +227,7 @@ public final class RequestContext {
     return requireNonNull(time, "the call has not begun");
   }
 
-  /// Whether a produce may leave out its timeout. A Protobuf request without an `Accept` header may
-  /// not, because existing clients of that kind expect an error.
-  public boolean timeoutOptional() {
-    return timeoutOptional;
-  }
-
-  /// Whether the answer may have fields with numbers from 100 up.
-  public boolean optionalFields() {
-    return optionalFields;
-  }
-
-  /// Whether the client asked for `fields=all`. Accepting Protobuf does not count as that request,
-  /// because older clients accept Protobuf too.
+  /// Whether the client sent `fields=all`, which makes `queues.delete` need `force`.
   public boolean optedIn() {
     return optedIn;
   }

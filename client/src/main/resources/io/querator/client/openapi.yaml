@@ -17,17 +17,15 @@ info:
     binary encoding of the message named by `x-protobuf-message` (proto3, package `querator`).
     `application/vnd.querator.v0.9+protobuf` is the same encoding, but nodes of earlier releases refuse it instead of ignoring the
     fields that they do not know. Anything after the first `;` or `,`
-    in that header is ignored. Only `Accept` decides the encoding of the response: the first listed type if it is supported, and
-    otherwise the supported type with the highest `q`. Every `GET` path also supports `HEAD`.
+    in that header is ignored. `Accept` decides the encoding of the response: the first listed type if it is supported, and
+    otherwise the supported type with the highest `q`. A request without `Accept` is answered in its own encoding. Every `GET` path also supports `HEAD`.
 
     **JSON** follows proto3 JSON. Each field has the name given here; requests may also use its Protobuf name
     (`x-protobuf-name`). Unknown and duplicate fields are rejected, and `null` means that a field is not set. An int32 can be a
     number or a string. Bytes are base64 in either alphabet, with or without padding. Timestamps follow RFC 3339. Responses omit
     zero values, list fields in the order of their numbers, and give timestamps in UTC.
 
-    **Newer fields are opt-in**, because some clients fail on fields that they do not know. Fields with an `x-protobuf-number` of
-    100 or more are returned only for requests with `Accept: application/protobuf` or `Accept: application/json;fields=all`.
-    `fields=all` also counts in a second `Accept` header for the same encoding, as generated clients send it.
+    **A response has all of its fields**, and later releases add more, so clients must ignore the fields that they do not know.
 
     **Routing.** In a cluster, successful responses to lease, next, complete, retry, extend and release have the headers
     `Querator-Node` and `Querator-Owner`. They hold opaque ids of the node that responded and of the partition's owner. Any node
@@ -75,9 +73,9 @@ paths:
         The items are stored in one partition, in order and atomically, and are on disk before the call returns 200. If the
         items have tenants or groups and the queue has several partitions, this holds separately for each tenant, and for each
         group that has no tenant. An item with `enqueue_at` is scheduled: consumers do not get it before that time.
-        `request_timeout` defaults to `1m`, but is required in Protobuf requests without an `Accept` header. With an idempotency key
-        (deduplication), repeating the request within 15 minutes adds nothing and returns the same response. Clients that ask
-        for all fields also get the `partition`, the `ids` of the items, and whether the request was a repeat.
+        `request_timeout` defaults to `1m`. With an idempotency key
+        (deduplication), repeating the request within 15 minutes adds nothing and returns the same response. The response
+        has the `partition`, the `ids` of the items, and whether the request was a repeat.
       x-body-max-bytes: 5000000
       x-body-max-text: 5.0MB
       parameters:
@@ -1434,7 +1432,6 @@ paths:
       tags: [schedules]
       operationId: schedulesList
       summary: Lists the schedules of a queue by name.
-      description: Only clients that ask for all fields get the headers, priority, tenant and group of the items.
       x-body-max-bytes: 256000
       x-body-max-text: 250.0KiB
       parameters:
@@ -1843,8 +1840,8 @@ paths:
       description: |
         The data comes from the memory of all nodes and, if items fail, from a sample of the failed items.
         `answer` is a one-sentence summary. `reasons` first lists what blocks the
-        queue and then where its items are; each reason has a code for programs, a count, a sentence and advice. With `Accept:
-        application/json;fields=all`, the response also has the underlying data, which is everything that the dashboard shows
+        queue and then where its items are; each reason has a code for programs, a count, a sentence and advice. The response
+        also has the underlying data, which is everything that the dashboard shows
         for a queue or an item.
       x-body-max-bytes: 256000
       x-body-max-text: 250.0KiB
@@ -2568,9 +2565,9 @@ paths:
       operationId: storageItemsDelete
       summary: Deletes items by id, whether or not they are leased.
       description: |
-        The items can be in any partitions. In a queue with `keep`, or with `fields=all` in `Accept`, you can also pass the id
+        The items can be in any partitions. You can also pass the id
         that an item had when it was produced. The node then searches for the item for up to 10 seconds. An unknown id is not
-        an error. With `fields=all`, it is listed in `not_found`.
+        an error, and is listed in `not_found`.
       x-body-max-bytes: 256000
       x-body-max-text: 250.0KiB
       parameters:
@@ -4083,11 +4080,11 @@ components:
     Accept:
       name: Accept
       in: header
-      description: The encoding of the response. `;fields=all` also asks for the fields that were added to the API later.
+      description: The encoding of the response.
       schema:
         type: string
         default: application/json
-        examples: [application/json, application/json;fields=all, application/protobuf]
+        examples: [application/json, application/protobuf]
     TraceParent:
       name: traceparent
       in: header
@@ -5074,7 +5071,7 @@ components:
           x-protobuf-number: 302
           x-protobuf-type: string
         can_loop:
-          description: Whether the item can store loops and steps of more than 64 KiB. That needs `keep`, and version 0.5.0 on all nodes.
+          description: Whether the item can store loops and steps of more than 64 KiB. That needs `keep`.
           type: boolean
           x-protobuf-name: canLoop
           x-protobuf-number: 303
@@ -5713,7 +5710,7 @@ components:
           x-protobuf-number: 1
           x-protobuf-type: int32
         no_queue:
-          description: Items whose source queue is unknown because an older version dead-lettered them, no longer exists, or now has another dead-letter queue.
+          description: Items whose source queue was not recorded, no longer exists, or now has another dead-letter queue.
           type: integer
           format: int32
           x-protobuf-name: noQueue
@@ -8120,7 +8117,7 @@ components:
           x-protobuf-number: 5
           x-protobuf-type: repeated querator.QueueNoticeCount
         missing_nodes:
-          description: Nodes that did not respond, or are too old to respond. Their data is missing from the numbers.
+          description: Nodes that did not respond. Their data is missing from the numbers.
           type: array
           items: {type: string}
           x-protobuf-name: missingNodes
@@ -8753,7 +8750,7 @@ components:
           x-protobuf-number: 1
           x-protobuf-type: string
         partition:
-          description: Only needed by nodes before version 0.4.0. Newer nodes find the items in any partition.
+          description: Not needed, because the items are found in any partition.
           type: integer
           format: int32
           minimum: 0
@@ -8780,7 +8777,7 @@ components:
           x-protobuf-number: 1
           x-protobuf-type: string
         partition:
-          description: Only needed by nodes before version 0.4.0. Newer nodes find the items in any partition.
+          description: Not needed, because the items are found in any partition.
           type: integer
           format: int32
           minimum: 0
@@ -9388,7 +9385,7 @@ components:
           x-protobuf-number: 190
           x-protobuf-type: google.protobuf.Timestamp
         dead_attempts:
-          description: In a dead-letter queue, how many attempts the item had in its source queue. Absent if a version before 0.3.0 dead-lettered it.
+          description: In a dead-letter queue, how many attempts the item had in its source queue. Absent if that was not recorded.
           type: integer
           format: int32
           x-protobuf-name: deadAttempts

@@ -42,8 +42,8 @@ public final class ListCodec<E extends Message> {
     return list;
   }
 
-  public ListWriter<E> json(Fields fields) {
-    return new JsonWriter(fields);
+  public ListWriter<E> json() {
+    return new JsonWriter();
   }
 
   public ListWriter<E> protobuf() {
@@ -51,17 +51,12 @@ public final class ListCodec<E extends Message> {
   }
 
   final class JsonWriter extends ListWriter<E> {
-    private final Fields fields;
     private boolean empty = true;
-
-    private JsonWriter(Fields fields) {
-      this.fields = fields;
-    }
 
     @Override
     public void add(E element) {
       separate();
-      Encoded json = elements.encodeJson(element, fields);
+      Encoded json = elements.encodeJson(element);
       write(json.buffer(), json.length());
     }
 
@@ -69,7 +64,7 @@ public final class ListCodec<E extends Message> {
     public void addTo(E element, OutputStream out) throws IOException {
       separate();
       takeTo(out);
-      elements.writeJson(element.toByteArray(), fields, out);
+      elements.writeJson(element.toByteArray(), out);
     }
 
     private void separate() {

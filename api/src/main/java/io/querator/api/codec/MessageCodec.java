@@ -114,19 +114,19 @@ public final class MessageCodec<M extends Message> {
     return new Decoded<>(parse(rest.buffer(), rest.position()), listed, 0);
   }
 
-  public Encoded encodeJson(M message, Fields fields) {
+  public Encoded encodeJson(M message) {
     byte[] wire = message.toByteArray();
     ByteSink sink = new ByteSink(64 + wire.length + wire.length / 2);
-    writeJsonInMemory(wire, fields, sink);
+    writeJsonInMemory(wire, sink);
     return sink.encoded();
   }
 
   /// Like [#encodeJson], for a large message. Escapes can make JSON six times as large as the
   /// message, so the text is generated twice: once for its length, and once while it is sent.
-  public Writable streamJson(M message, Fields fields) {
+  public Writable streamJson(M message) {
     byte[] wire = message.toByteArray();
     ByteCounter counter = new ByteCounter();
-    writeJsonInMemory(wire, fields, counter);
+    writeJsonInMemory(wire, counter);
     return new Writable() {
       @Override
       public int length() {
@@ -140,7 +140,7 @@ public final class MessageCodec<M extends Message> {
 
       @Override
       public void writeTo(OutputStream out) throws IOException {
-        writeJson(wire, fields, out);
+        writeJson(wire, out);
       }
     };
   }
@@ -159,21 +159,20 @@ public final class MessageCodec<M extends Message> {
     }
   }
 
-  private void writeJsonInMemory(byte[] wire, Fields fields, OutputStream out) {
+  private void writeJsonInMemory(byte[] wire, OutputStream out) {
     try {
-      writeJson(wire, fields, out);
+      writeJson(wire, out);
     } catch (IOException e) {
       throw new UncheckedIOException("writing to memory", e);
     }
   }
 
-  void writeJson(byte[] wire, Fields fields, OutputStream out) throws IOException {
+  void writeJson(byte[] wire, OutputStream out) throws IOException {
     try (JsonGenerator json = JSON.createGenerator(out)) {
-      new WireToJson(new WireReader(wire, wire.length), json, fields).message(table, wire.length);
+      new WireToJson(new WireReader(wire, wire.length), json).message(table, wire.length);
     }
   }
 
-  /// With all fields: protobuf's readers skip those they do not know.
   public Encoded encodeProtobuf(M message) {
     byte[] wire = message.toByteArray();
     return new Encoded(wire, wire.length);

@@ -17,14 +17,12 @@ final class WireToJson {
 
   private final WireReader in;
   private final JsonGenerator json;
-  private final Fields fields;
   private final byte[] time = new byte[TimestampText.LENGTH_MAX];
   private char[] digits = NO_CHARS;
 
-  WireToJson(WireReader in, JsonGenerator json, Fields fields) {
+  WireToJson(WireReader in, JsonGenerator json) {
     this.in = in;
     this.json = json;
-    this.fields = fields;
   }
 
   @SuppressWarnings("ReferenceEquality") // a table has one entry per field
@@ -38,7 +36,7 @@ final class WireToJson {
         close(open);
         open = null;
       }
-      if (field == null || !fields.includes(field)) {
+      if (field == null) {
         in.skip(tag);
         continue;
       }

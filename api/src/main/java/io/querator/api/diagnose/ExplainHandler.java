@@ -108,7 +108,7 @@ public record ExplainHandler(
       answer.addAllSchedules(schedules.of(queue.name(), condition, context));
       Histories.write(service.stats().activity(queue, reach), reach, answer);
     }
-    if (context.optionalFields() && condition.hasFailures()) {
+    if (condition.hasFailures()) {
       answer
           .getFiguresBuilder()
           .setFailures(failures.of(queue, condition.stats(), FAILURES, context));

@@ -14,7 +14,6 @@ import io.querator.client.Call;
 import io.querator.client.message.Reply;
 import io.querator.client.message.StorageItemsDeleteRequest;
 import io.querator.queue.ItemId;
-import io.querator.queue.RemovalCommand;
 import io.querator.service.ServedQueue;
 import io.querator.service.job.Job;
 import io.querator.service.job.PartitionJobs;
@@ -54,8 +53,8 @@ final class DeleteItemsHandler implements CallHandler<StorageItemsDeleteRequest,
     List<ItemId> ids = ids(request);
     BiFunction<PartitionSlot, Set<String>, List<String>> delete =
         (slot, some) -> deleteOnOwner(queue, slot, some, context);
-    if (!follows(queue, context) || !jobs.needsLookup(queue)) {
-      return reply(ids, IdsByPartition.of(queue, ids, named).change(delete), context);
+    if (!jobs.needsLookup(queue)) {
+      return reply(ids, IdsByPartition.of(queue, ids, named).change(delete));
     }
     Map<ItemId, Job> found = jobs.locate(queue, ids, context, ItemSearches.TIMEOUT);
     Set<ItemId> deleted =
@@ -70,7 +69,7 @@ final class DeleteItemsHandler implements CallHandler<StorageItemsDeleteRequest,
             .toList();
     Set<ItemId> all = new HashSet<>(deleted);
     all.addAll(IdsByPartition.of(queue, unknown, named).change(delete));
-    return reply(ids, all, context);
+    return reply(ids, all);
   }
 
   /// @return the ids that the partition does not have
@@ -108,21 +107,10 @@ final class DeleteItemsHandler implements CallHandler<StorageItemsDeleteRequest,
       StorageItemsDeleteRequest request,
       RequestContext context) {
     List<ItemId> ids = ids(request);
-    if (!follows(queue, context)) {
-      Refusals.value(
-          slot.index(),
-          queue.call(slot, new RemovalCommand.Delete(ids), deadlines.byDefault(context)));
-      return Refusals.DONE;
-    }
+
     PartitionJobs here =
         queues.service().jobs().in(queue, slot, deadlines.of(context, ItemSearches.TIMEOUT));
-    return reply(ids, JobRoutes.value(slot.index(), here.delete(ids)), context);
-  }
-
-  /// Whether ids may be origins. Other clients of other queues expect that unknown ids are cheap,
-  /// so they get no search for moved items.
-  private static boolean follows(ServedQueue queue, RequestContext context) {
-    return context.optedIn() || queue.settings().keeping().keeps();
+    return reply(ids, JobRoutes.value(slot.index(), here.delete(ids)));
   }
 
   private static List<ItemId> ids(StorageItemsDeleteRequest request) {
@@ -132,9 +120,7 @@ final class DeleteItemsHandler implements CallHandler<StorageItemsDeleteRequest,
     return request.getIdsList().stream().map(ItemSearches::id).toList();
   }
 
-  private static Reply reply(List<ItemId> ids, Set<ItemId> deleted, RequestContext context) {
-    return context.optedIn()
-        ? Refusals.DONE.toBuilder().addAllNotFound(IdsByPartition.without(ids, deleted)).build()
-        : Refusals.DONE;
+  private static Reply reply(List<ItemId> ids, Set<ItemId> deleted) {
+    return Refusals.DONE.toBuilder().addAllNotFound(IdsByPartition.without(ids, deleted)).build();
   }
 }

@@ -125,9 +125,7 @@ public record LeaseHandler(
     return switch (result) {
       case LeaseResult.Answered(LeaseAnswer.Leased leased) -> {
         context.giveBackIfUnanswered(queue, GiveBack.of(leased));
-        yield messages
-            .unlessRunOut(queue, waiter, leased, context)
-            .orElseThrow(Refusals::leaseRanOut);
+        yield messages.unlessRunOut(queue, waiter, leased).orElseThrow(Refusals::leaseRanOut);
       }
       case LeaseResult.Answered(LeaseAnswer.RanOut()) -> throw Refusals.leaseRanOut();
       case LeaseResult.Answered(LeaseAnswer.Ended(var reason)) -> throw Refusals.noLease(reason);

@@ -2,7 +2,6 @@ package io.querator.api.work;
 
 import com.google.protobuf.Timestamp;
 import com.google.protobuf.UnsafeByteOperations;
-import io.querator.api.RequestContext;
 import io.querator.api.field.Timestamps;
 import io.querator.client.GoDuration;
 import io.querator.client.MessageId;
@@ -23,7 +22,7 @@ import java.util.Optional;
 public record LeaseMessages(NodeClock clock) {
   /// Returns the response for a lease. If the lease has run out, gives it back and returns empty.
   Optional<QueueLeaseResponse> unlessRunOut(
-      ServedQueue queue, Waiter request, LeaseAnswer.Leased leased, RequestContext context) {
+      ServedQueue queue, Waiter request, LeaseAnswer.Leased leased) {
     // The check and `lease_left` share one reading, because the node can freeze between two.
     long now = Micros.of(clock.instant());
     if (request.hasRunOut(leased, now)) {
@@ -33,10 +32,10 @@ public record LeaseMessages(NodeClock clock) {
     boolean usesSqs = !queue.record().definition().options().sqs().isEmpty();
     QueueLeaseResponse.Builder answer =
         QueueLeaseResponse.newBuilder().setQueueName(queue.name()).setPartition(leased.partition());
-    answer.setCancellable(context.optionalFields());
+    answer.setCancellable(true);
     boolean keeps = queue.settings().keeping().keeps();
     IdTexts ids = new IdTexts();
-    String left = context.optionalFields() ? duration(leased.endsAt() - now) : "";
+    String left = duration(leased.endsAt() - now);
     Times times = null;
     for (LeasedItem item : leased.items()) {
       times = times != null && times.fit(item) ? times : times(item);
@@ -49,23 +48,22 @@ public record LeaseMessages(NodeClock clock) {
               .setAttempts(item.attempts())
               .setLeaseDeadline(times.deadline())
               .setBytes(UnsafeByteOperations.unsafeWrap(item.content().payload()));
-      if (context.optionalFields()) {
-        ItemExtra extra = item.extra();
-        ItemFields.copy(extra, message);
-        if (keeps || extra.usesCheckpoints()) {
-          message.setHasCheckpoints(extra.chain().hadCheckpoints()).setCanLoop(true);
-          message.setLastAttempt(queue.settings().isLastAttempt(item.attempts()));
-        }
-        message.setLeaseLeft(left);
-        if (usesSqs || message.getAttributesCount() > 0) {
-          message.setMessageId(MessageId.of(message.getOrigin()));
-        }
-        if (request.leaseTimeout() != null && !message.hasFirstLeasedAt()) {
-          message.setFirstLeasedAt(
-              Timestamps.of(item.deadline() - Micros.of(request.leaseTimeout())));
-        }
-        message.setCreatedAt(times.createdAt());
+
+      ItemExtra extra = item.extra();
+      ItemFields.copy(extra, message);
+      if (keeps || extra.usesCheckpoints()) {
+        message.setHasCheckpoints(extra.chain().hadCheckpoints()).setCanLoop(true);
+        message.setLastAttempt(queue.settings().isLastAttempt(item.attempts()));
       }
+      message.setLeaseLeft(left);
+      if (usesSqs || message.getAttributesCount() > 0) {
+        message.setMessageId(MessageId.of(message.getOrigin()));
+      }
+      if (request.leaseTimeout() != null && !message.hasFirstLeasedAt()) {
+        message.setFirstLeasedAt(
+            Timestamps.of(item.deadline() - Micros.of(request.leaseTimeout())));
+      }
+      message.setCreatedAt(times.createdAt());
       answer.addItems(message);
     }
     return Optional.of(answer.build());

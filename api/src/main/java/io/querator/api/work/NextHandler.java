@@ -202,7 +202,7 @@ final class NextHandler implements CallHandler<QueueNextRequest, QueueLeaseRespo
         QueueLeaseResponse.Builder answer =
             QueueLeaseResponse.newBuilder().setQueueName(queue.name()).setPartition(slot.index());
         if (received.grant(queue, lease) instanceof LeaseAnswer.Leased leased) {
-          var items = leases.messages().unlessRunOut(queue, waiter, leased, context);
+          var items = leases.messages().unlessRunOut(queue, waiter, leased);
           if (items.isPresent()) {
             answer = items.get().toBuilder();
             received.describe(leased, answer);

@@ -74,18 +74,18 @@ public final class ProduceHandler implements CallHandler<QueueProduceRequest, Re
   @Override
   public Reply handle(QueueProduceRequest request, RequestContext context) {
     ServedQueue queue = queues.find(request.getQueueName(), context.access());
-    Duration timeout = timeout(request, context);
+    Duration timeout = timeout(request);
     Produce command = command(queue, request, context);
     quotas.checkCall(queue.record().namespace());
     Admissions.check(admission.decide(queue, Source.PRODUCE, command.items()));
-    return reply(queue, produceAnywhere(queue, command, request, context, timeout), context);
+    return reply(queue, produceAnywhere(queue, command, request, context, timeout));
   }
 
   private Reply produceIn(
       ServedQueue queue, PartitionSlot slot, QueueProduceRequest request, RequestContext context) {
-    Duration timeout = timeout(request, context);
+    Duration timeout = timeout(request);
     Produce command = command(queue, request, context);
-    return reply(queue, queue.produceIn(slot, command, deadlines.of(context, timeout)), context);
+    return reply(queue, queue.produceIn(slot, command, deadlines.of(context, timeout)));
   }
 
   private Placed<Produced> produceAnywhere(
@@ -136,11 +136,10 @@ public final class ProduceHandler implements CallHandler<QueueProduceRequest, Re
     // The owner checks the queue again, but only the receiving node counts the items.
     Admissions.check(admission.decide(queue, Source.PRODUCE, 0));
     RequestKey key = IdempotencyKey.of(request, context.idempotencyKey());
-    return new Produce(
-        items, Timestamps.microsUp(context.arrival()), key, context.optionalFields());
+    return new Produce(items, Timestamps.microsUp(context.arrival()), key, true);
   }
 
-  private static Reply reply(ServedQueue queue, Placed<Produced> placed, RequestContext context) {
+  private static Reply reply(ServedQueue queue, Placed<Produced> placed) {
     if (placed.outcome() instanceof Outcome.NotExecuted<Produced>(var reason)
         && reason == Outcome.Reason.PAUSED) {
       throw Refusals.paused(queue.record().definition().pause().note());
@@ -149,14 +148,12 @@ public final class ProduceHandler implements CallHandler<QueueProduceRequest, Re
     if (produced.result() == Produced.Result.KEY_REUSED) {
       throw IdempotencyKey.reused();
     }
-    return context.optionalFields()
-        ? ProducedItems.message(placed.partition(), produced)
-        : Refusals.DONE;
+    return ProducedItems.message(placed.partition(), produced);
   }
 
-  private static Duration timeout(QueueProduceRequest request, RequestContext context) {
+  private static Duration timeout(QueueProduceRequest request) {
     String text = request.getRequestTimeout();
-    if (text.isEmpty() && context.timeoutOptional()) {
+    if (text.isEmpty()) {
       return Limits.PRODUCE_TIMEOUT_DEFAULT;
     }
     Duration timeout = RequestTimeout.parse(text);

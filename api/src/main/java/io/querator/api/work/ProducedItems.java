@@ -8,7 +8,7 @@ import io.querator.queue.Produced;
 import io.querator.queue.Produced.Result;
 
 /// Converts between the result of a produce command and the response fields that list the items'
-/// ids and duplicates. Only clients that accept optional fields receive them.
+/// ids and duplicates.
 final class ProducedItems {
   private ProducedItems() {}
 

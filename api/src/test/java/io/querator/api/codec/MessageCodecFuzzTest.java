@@ -29,7 +29,7 @@ class MessageCodecFuzzTest {
     for (int i = 0; i < BODIES; i++) {
       Message message = messages.next();
       MessageCodec<Message> codec = MessageCodec.of(message.getDefaultInstanceForType());
-      Encoded json = codec.encodeJson(message, Fields.ALL);
+      Encoded json = codec.encodeJson(message);
       byte[] body = damage(Arrays.copyOf(json.buffer(), json.length()), JSON_BYTES);
 
       refused += read(i, () -> codec.decodeJson(body, body.length, ALL));

@@ -29,7 +29,7 @@ class MessageCodecOracleTest {
     for (int i = 0; i < MESSAGES; i++) {
       Message message = messages.next();
 
-      Encoded json = codec(message).encodeJson(message, Fields.ALL);
+      Encoded json = codec(message).encodeJson(message);
 
       Message.Builder read = message.newBuilderForType();
       JsonFormat.parser().merge(text(json), read);
@@ -43,7 +43,7 @@ class MessageCodecOracleTest {
     for (int i = 0; i < MESSAGES; i++) {
       Message message = messages.next();
 
-      String json = text(codec(message).encodeJson(message, Fields.ALL));
+      String json = text(codec(message).encodeJson(message));
 
       String expected = withFewerEscapes(reference.print(message));
       assertThat(withFewerEscapes(json)).as("seed %d, message %d", seed, i).isEqualTo(expected);
@@ -57,8 +57,7 @@ class MessageCodecOracleTest {
     for (int i = 0; i < 300; i++) {
       Message message = line.addProduced(Integer.MIN_VALUE).addFailed(0).addWaited(i * i).build();
 
-      assertThat(text(codec(message).encodeJson(message, Fields.ALL)))
-          .isEqualTo(reference.print(message));
+      assertThat(text(codec(message).encodeJson(message))).isEqualTo(reference.print(message));
     }
   }
 
@@ -79,7 +78,7 @@ class MessageCodecOracleTest {
     for (int i = 0; i < MESSAGES; i++) {
       Message message = messages.next();
       MessageCodec<Message> codec = codec(message);
-      Encoded json = codec.encodeJson(message, Fields.ALL);
+      Encoded json = codec.encodeJson(message);
       Encoded protobuf = codec.encodeProtobuf(message);
 
       Message fromJson = codec.decodeJson(json.buffer(), json.length(), ALL).message();

@@ -528,14 +528,12 @@ class MessageCodecTest {
   }
 
   @Test
-  void writesOptionalFieldsOnlyToThoseWhoAskForThem() {
+  void writesFieldsWithHighNumbers() {
     QueueProduceRequest message =
         QueueProduceRequest.newBuilder().setQueueName("q").setIdempotencyKey("k").build();
 
-    Encoded with = produce.encodeJson(message, Fields.ALL);
-
-    assertThat(write(produce, message)).isEqualTo("{\"queue_name\":\"q\"}");
-    assertThat(text(with)).isEqualTo("{\"queue_name\":\"q\",\"idempotency_key\":\"k\"}");
+    assertThat(write(produce, message))
+        .isEqualTo("{\"queue_name\":\"q\",\"idempotency_key\":\"k\"}");
     assertThat(produce.encodeProtobuf(message).buffer()).isEqualTo(message.toByteArray());
   }
 
@@ -562,7 +560,7 @@ class MessageCodecTest {
   }
 
   private static <M extends Message> String write(MessageCodec<M> codec, M message) {
-    return text(codec.encodeJson(message, Fields.ORIGINAL));
+    return text(codec.encodeJson(message));
   }
 
   private static String text(Encoded json) {

@@ -113,10 +113,7 @@ class ForwardedNextTest {
       return QueueLeaseResponse.getDefaultInstance();
     }
     QueueLeaseResponse.Builder answer =
-        messages
-            .unlessRunOut(queue, new Waiter("client", 1), leased, context)
-            .orElseThrow()
-            .toBuilder();
+        messages.unlessRunOut(queue, new Waiter("client", 1), leased).orElseThrow().toBuilder();
     received.describe(leased, answer);
     return answer.build();
   }
@@ -186,10 +183,9 @@ class ForwardedNextTest {
   void givesBackALeaseThatRanOutJustBeforeItsResponseIsBuilt() {
     LeaseAnswer.Leased leased = owner.lease(queue, 1);
     LeaseMessages messages = new LeaseMessages(clock);
-    RequestContext context = RequestContext.of(FROM_SENDER);
     frozen = Duration.ofMinutes(2);
 
-    assertThat(messages.unlessRunOut(queue, new Waiter("client", 1), leased, context)).isEmpty();
+    assertThat(messages.unlessRunOut(queue, new Waiter("client", 1), leased)).isEmpty();
 
     assertGivenBack();
   }

@@ -2,7 +2,6 @@ package io.querator.benchmarks.micro;
 
 import com.google.protobuf.ByteString;
 import io.querator.api.codec.Encoded;
-import io.querator.api.codec.Fields;
 import io.querator.api.codec.ListGate;
 import io.querator.api.codec.MessageCodec;
 import io.querator.client.message.QueueProduceItem;
@@ -56,7 +55,7 @@ public class CodecBenchmark {
               .setBytes(ByteString.copyFrom(payload)));
     }
     request = builder.build();
-    json = bytes(CODEC.encodeJson(request, Fields.ORIGINAL));
+    json = bytes(CODEC.encodeJson(request));
     protobuf = bytes(CODEC.encodeProtobuf(request));
   }
 
@@ -76,7 +75,7 @@ public class CodecBenchmark {
 
   @Benchmark
   public Object encodeJson() {
-    return CODEC.encodeJson(request, Fields.ORIGINAL);
+    return CODEC.encodeJson(request);
   }
 
   @Benchmark

@@ -54,7 +54,7 @@ record Answer(Status status, Header contentType, Writable body, List<Header> hea
     this(status, contentType, body, List.of());
   }
 
-  static Answer success(Writable body, Accepted accepted, RequestContext context) {
+  static Answer success(Writable body, BodyFormat accepted, RequestContext context) {
     Placement placement = context.placement();
     List<Header> headers = new ArrayList<>();
     if (!placement.node().isEmpty()) {
@@ -69,13 +69,13 @@ record Answer(Status status, Header contentType, Writable body, List<Header> hea
     if (!context.warning().isEmpty()) {
       headers.add(HeaderValues.create(WARNING, context.warning()));
     }
-    return new Answer(Status.OK_200, accepted.format().header(), body, headers);
+    return new Answer(Status.OK_200, accepted.header(), body, headers);
   }
 
-  static Answer refusal(ReplyException refusal, Accepted accepted) {
+  static Answer refusal(ReplyException refusal, BodyFormat accepted) {
     return new Answer(
         status(refusal.code()),
-        accepted.format().header(),
+        accepted.header(),
         accepted.encode(REPLY, refusal.reply()),
         refusal.code() == ReplyCode.UNAUTHORIZED ? BEARER : List.of());
   }
@@ -84,8 +84,8 @@ record Answer(Status status, Header contentType, Writable body, List<Header> hea
   static Answer reply(Status status, Reply reply) {
     return new Answer(
         status,
-        Accepted.JSON.format().header(),
-        Accepted.JSON.encode(REPLY, reply),
+        BodyFormat.JSON.header(),
+        BodyFormat.JSON.encode(REPLY, reply),
         status.code() == ReplyCode.UNAUTHORIZED.code() ? BEARER : List.of());
   }
 
@@ -129,7 +129,7 @@ record Answer(Status status, Header contentType, Writable body, List<Header> hea
         ReplyException.retry(RefusalCode.OVERLOADED, Refusals.overloaded().text(), Outcome.UNKNOWN);
     boolean isBinary =
         contentType.equals(BINARY) || contentType.equals(BodyFormat.PROTOBUF.header());
-    return refusal(refusal, isBinary ? Accepted.PROTOBUF : Accepted.JSON);
+    return refusal(refusal, isBinary ? BodyFormat.PROTOBUF : BodyFormat.JSON);
   }
 
   static Status status(ReplyCode code) {

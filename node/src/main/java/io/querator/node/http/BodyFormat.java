@@ -6,8 +6,11 @@ import io.helidon.http.HeaderNames;
 import io.helidon.http.HeaderValues;
 import io.querator.api.ReplyException;
 import io.querator.api.codec.Decoded;
+import io.querator.api.codec.Encoded;
 import io.querator.api.codec.Hint;
+import io.querator.api.codec.ListCodec;
 import io.querator.api.codec.ListGate;
+import io.querator.api.codec.ListWriter;
 import io.querator.api.codec.MessageCodec;
 import io.querator.client.ReplyCode;
 import io.querator.client.release.AddedFields;
@@ -100,6 +103,20 @@ enum BodyFormat {
     return switch (this) {
       case JSON -> codec.decodeJson(body.bytes(), body.length(), gate);
       case PROTOBUF -> codec.decodeProtobuf(body.bytes(), body.length(), gate);
+    };
+  }
+
+  <M extends Message> Encoded encode(MessageCodec<M> codec, M message) {
+    return switch (this) {
+      case JSON -> codec.encodeJson(message);
+      case PROTOBUF -> codec.encodeProtobuf(message);
+    };
+  }
+
+  <E extends Message> ListWriter<E> write(ListCodec<E> codec) {
+    return switch (this) {
+      case JSON -> codec.json();
+      case PROTOBUF -> codec.protobuf();
     };
   }
 }

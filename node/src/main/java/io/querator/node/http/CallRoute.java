@@ -46,11 +46,6 @@ final class CallRoute<Q extends Message, A extends Message> {
           Call.QUEUE_CHECKPOINT_BATCH.path(),
           Call.QUEUE_NEXT.path());
 
-  /// These calls reuse the messages of older calls. Their clients know the fields of version 0.3.0,
-  /// so their responses always have all of those fields.
-  private static final Set<String> LATER_CALLS =
-      Set.of(Call.QUEUE_NEXT.path(), Call.STORAGE_ITEMS_FIND.path(), Call.QUEUE_WAIT.path());
-
   private final Api api;
   private final Call<Q, A> call;
   private final BodyLimit bodyLimit;
@@ -59,9 +54,6 @@ final class CallRoute<Q extends Message, A extends Message> {
 
   /// Null unless the answer is a streamed list.
   private final @Nullable ListCodec<Message> lists;
-
-  /// Whether the call is one of [#LATER_CALLS].
-  private final boolean later;
 
   /// How many elements are decoded. It is one more than is allowed, so that the handler notices.
   private final int elementsMax;
@@ -75,7 +67,6 @@ final class CallRoute<Q extends Message, A extends Message> {
     answers = MessageCodec.of(call.answer());
     lists =
         api.streamedElement(call).map(element -> ListCodec.of(call.answer(), element)).orElse(null);
-    later = LATER_CALLS.contains(call.path());
     elementsMax = elementsMax(call);
   }
 
@@ -87,9 +78,8 @@ final class CallRoute<Q extends Message, A extends Message> {
   }
 
   /// Makes the call. The body of the answer is empty if it has been streamed.
-  Answer answer(Exchange exchange, Accepted wanted) {
-    Accepted accepted = later ? wanted.withOptionalFields() : wanted;
-    RequestContext context = exchange.context(accepted);
+  Answer answer(Exchange exchange, BodyFormat accepted) {
+    RequestContext context = exchange.context();
     ListAnswer<Message> list =
         lists == null ? null : new ListAnswer<>(accepted.write(lists), accepted, exchange);
     if (list != null) {
@@ -99,9 +89,9 @@ final class CallRoute<Q extends Message, A extends Message> {
     try {
       A answer = api.readAndCall(call, () -> read(exchange, sent.get(), context), context);
       Writable body = list == null ? encode(answer, accepted) : list.end();
-      return Answer.success(body, wanted, context);
+      return Answer.success(body, accepted, context);
     } catch (ReplyException e) {
-      return Answer.refusal(withAdvice(e), wanted);
+      return Answer.refusal(withAdvice(e), accepted);
     } finally {
       exchange.endWatch();
     }
@@ -117,16 +107,14 @@ final class CallRoute<Q extends Message, A extends Message> {
   }
 
   /// Makes a call that another node has sent as a frame. A list is not streamed.
-  Answer answer(Frame frame, Accepted wanted, RequestContext context, RequestMemory memory) {
-    Accepted accepted = later ? wanted.withOptionalFields() : wanted;
-    context.withAccepted(true, accepted.optionalFields(), accepted.optedIn());
+  Answer answer(Frame frame, BodyFormat accepted, RequestContext context, RequestMemory memory) {
     A answer = api.readAndCall(call, () -> read(frame, context, memory), context);
-    return Answer.success(accepted.encode(answers, answer), wanted, context);
+    return Answer.success(accepted.encode(answers, answer), accepted, context);
   }
 
-  private Writable encode(A answer, Accepted accepted) {
-    return accepted.format() == BodyFormat.JSON && answer.getSerializedSize() > BUFFERED_BYTES_MAX
-        ? answers.streamJson(answer, accepted.jsonFields())
+  private Writable encode(A answer, BodyFormat accepted) {
+    return accepted == BodyFormat.JSON && answer.getSerializedSize() > BUFFERED_BYTES_MAX
+        ? answers.streamJson(answer)
         : accepted.encode(answers, answer);
   }
 

@@ -187,7 +187,7 @@ final class Dispatcher implements HttpRouting {
   }
 
   private Answer answer(Exchange exchange) {
-    Accepted accepted = Accepted.JSON;
+    BodyFormat accepted = BodyFormat.JSON;
     try {
       Optional<Answer> ofSqs = sqs == null ? Optional.empty() : sqs.answer(exchange);
       if (ofSqs.isPresent()) {
@@ -199,9 +199,9 @@ final class Dispatcher implements HttpRouting {
         return Answer.page(page.content(exchange));
       }
       String accept = exchange.list(HeaderNames.ACCEPT);
-      Accepted wanted = Accepted.of(accept);
+      BodyFormat wanted = AcceptHeader.preferred(accept, exchange.header(HeaderNames.CONTENT_TYPE));
       boolean plain = page != null && !exchange.path().startsWith(CALLS);
-      accepted = wanted == null || plain ? Accepted.JSON : wanted;
+      accepted = wanted == null || plain ? BodyFormat.JSON : wanted;
       sites.checkAddress(exchange.address());
       sites.checkName(exchange.host());
       exchange.checkCertificate();
@@ -217,7 +217,7 @@ final class Dispatcher implements HttpRouting {
         throw refusal("http method '" + exchange.method() + "' not allowed; only POST");
       }
       if (accept != null && wanted == null && !isEvent(exchange)) {
-        throw Accepted.refusal(accept);
+        throw AcceptHeader.refusal(accept);
       }
       exchange.caller(authenticate(exchange));
       MessageHandler message = messages.get(exchange.path());
@@ -272,7 +272,8 @@ final class Dispatcher implements HttpRouting {
   }
 
   private Answer answer(Frame frame, RequestContext context, RequestMemory held) {
-    Accepted accepted = Objects.requireNonNullElse(Accepted.of(frame.accept()), Accepted.JSON);
+    BodyFormat accepted =
+        Objects.requireNonNullElse(AcceptHeader.preferred(frame.accept()), BodyFormat.JSON);
     try {
       MessageHandler message = messages.get(frame.path());
       if (message instanceof MessageHandler.Urgent) {
@@ -323,7 +324,7 @@ final class Dispatcher implements HttpRouting {
     return Answer.message(answer);
   }
 
-  private static Answer failure(Throwable cause, Accepted accepted, String path) {
+  private static Answer failure(Throwable cause, BodyFormat accepted, String path) {
     LOG.atError().addKeyValue("path", path).setCause(cause).log("request failed");
     return Answer.refusal(internalError(), accepted);
   }

@@ -78,8 +78,7 @@ final class EventRoute {
     Supplier<byte[]> reader = () -> body.get().exactBytes();
     return answer(
         new EventIntake(api)
-            .accept(
-                exchange.path(), exchange.allHeaders(), reader, exchange.context(Accepted.JSON)));
+            .accept(exchange.path(), exchange.allHeaders(), reader, exchange.context()));
   }
 
   static Answer answer(Reply reply) {

@@ -239,20 +239,16 @@ public final class Exchange implements RequestHeaders, AutoCloseable {
   }
 
   /// Builds a call's context from the request headers.
-  RequestContext context(Accepted accepted) {
+  RequestContext context() {
     String spanParent = headerOrEmpty(TRACE_PARENT);
     return RequestContext.of(caller, arrival)
         .withMemory(memory.call())
-        .withAccepted(!isProtobufWithoutAccept(), accepted.optionalFields(), accepted.optedIn())
+        .withOptedIn(
+            Objects.requireNonNullElse(list(HeaderNames.ACCEPT), "").contains("fields=all"))
         .withIdempotencyKey(header(IDEMPOTENCY_KEY))
         .withTrace(
             spanParent, caller.forwarded() == null ? spanParent : headerOrEmpty(FORWARDED_TRACE))
         .withOrigin(address(), forwardedFor());
-  }
-
-  private boolean isProtobufWithoutAccept() {
-    return Objects.requireNonNullElse(list(HeaderNames.ACCEPT), "").isEmpty()
-        && BodyFormat.named(headerOrEmpty(HeaderNames.CONTENT_TYPE)) == BodyFormat.PROTOBUF;
   }
 
   /// The client's address according to proxies, or empty.
@@ -355,9 +351,9 @@ public final class Exchange implements RequestHeaders, AutoCloseable {
   }
 
   /// Starts a success response of unknown length. [#endStream] finishes it.
-  OutputStream stream(Accepted accepted) {
+  OutputStream stream(BodyFormat accepted) {
     if (stream == null) {
-      begin(Status.OK_200, accepted.format().header());
+      begin(Status.OK_200, accepted.header());
       stream = connection.requestReader().http10() ? new Gathered() : responseStream();
     }
     return stream;

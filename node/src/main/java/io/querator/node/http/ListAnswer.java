@@ -16,11 +16,11 @@ final class ListAnswer<E extends Message> {
   private static final Encoded NOTHING = new Encoded(new byte[0], 0);
 
   private final ListWriter<E> writer;
-  private final Accepted accepted;
+  private final BodyFormat accepted;
   private final Exchange exchange;
   private @Nullable OutputStream stream;
 
-  ListAnswer(ListWriter<E> writer, Accepted accepted, Exchange exchange) {
+  ListAnswer(ListWriter<E> writer, BodyFormat accepted, Exchange exchange) {
     this.writer = writer;
     this.accepted = accepted;
     this.exchange = exchange;

@@ -8,17 +8,8 @@ import java.util.Locale;
 ///
 /// @param type in lower case, such as `application/json` or `*/*`
 /// @param weight the `q` value, where 0 means not acceptable
-/// @param fields which fields it asks for: [#ALL_FIELDS], [#PUBLISHED_FIELDS], or empty
-record MediaRange(String type, double weight, String fields) {
-  /// Requests all fields, including those that were added to the API later.
-  static final String ALL_FIELDS = "all";
-
-  /// Requests only the fields with numbers below 100. A node sends this when it forwards the call
-  /// of a client that must not get the later fields.
-  static final String PUBLISHED_FIELDS = "published";
-
+record MediaRange(String type, double weight) {
   private static final String WEIGHT = "q=";
-  private static final String FIELDS = "fields=";
 
   /// Parses all elements of the header, in order. The result is never empty.
   static List<MediaRange> list(String accept) {
@@ -28,17 +19,14 @@ record MediaRange(String type, double weight, String fields) {
   private static MediaRange of(String text) {
     String[] parts = text.toLowerCase(Locale.ROOT).split(";", -1);
     double weight = 1;
-    String fields = "";
     for (int i = 1; i < parts.length; i++) {
       String parameter = parts[i].strip();
-      if (parameter.startsWith(FIELDS)) {
-        fields = parameter.substring(FIELDS.length());
-      }
+
       if (parameter.startsWith(WEIGHT)) {
         weight = weight(parameter.substring(WEIGHT.length()));
       }
     }
-    return new MediaRange(parts[0].strip(), weight, fields);
+    return new MediaRange(parts[0].strip(), weight);
   }
 
   private static double weight(String text) {

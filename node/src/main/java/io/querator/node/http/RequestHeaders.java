@@ -12,8 +12,7 @@ public interface RequestHeaders {
 
   /// Whether the client wants messages in protobuf, not in JSON.
   default boolean wantsProtobuf() {
-    Accepted accepted = Accepted.of(value("Accept").orElse(null));
-    return accepted != null && accepted.format() == BodyFormat.PROTOBUF;
+    return AcceptHeader.preferred(value("Accept").orElse(null)) == BodyFormat.PROTOBUF;
   }
 
   /// The path of the request, without query, exactly as it was sent.

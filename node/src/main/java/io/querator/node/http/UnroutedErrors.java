@@ -73,11 +73,12 @@ final class UnroutedErrors implements DirectHandler {
     };
   }
 
-  private static Accepted accepted(ServerRequestHeaders headers) {
+  private static BodyFormat accepted(ServerRequestHeaders headers) {
     String accept =
         headers.contains(HeaderNames.ACCEPT) ? headers.get(HeaderNames.ACCEPT).get() : null;
-    Accepted accepted = Accepted.of(accept);
-    return accepted == null ? Accepted.JSON : accepted;
+    BodyFormat accepted =
+        AcceptHeader.preferred(accept, headers.value(HeaderNames.CONTENT_TYPE).orElse(null));
+    return accepted == null ? BodyFormat.JSON : accepted;
   }
 
   private static String firstLine(String message) {

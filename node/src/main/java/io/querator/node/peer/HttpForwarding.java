@@ -137,7 +137,6 @@ public final class HttpForwarding implements Forwarding {
                   new ClientHeaders(
                       forward.idempotencyKey(),
                       forward.trace(),
-                      fields(context),
                       CallSpan.forwardTo(owner),
                       ChangingCalls.contains(forward.call().path())
                           ? context.caller().name()
@@ -159,13 +158,6 @@ public final class HttpForwarding implements Forwarding {
     } catch (IOException e) {
       throw new UncheckedIOException("an answer that cannot be read", e);
     }
-  }
-
-  private static String fields(RequestContext context) {
-    if (context.optedIn()) {
-      return "all";
-    }
-    return context.optionalFields() ? "" : "published";
   }
 
   private static ReplyException refusal(Reply reply, ReplyCode code, int partition) {

@@ -51,6 +51,9 @@ public final class PeerClient implements PeerLink, AutoCloseable {
 
   private static final String PROTOBUF = "application/protobuf";
 
+  /// Previous release: without this parameter, its nodes leave fields out of their answers.
+  private static final String ACCEPT = PROTOBUF + ";fields=all";
+
   private static final String BINARY = "application/octet-stream";
 
   /// The maximum number of messages in flight to one node.
@@ -168,18 +171,12 @@ public final class PeerClient implements PeerLink, AutoCloseable {
   /// @param idempotencyKey empty if the client sent none
   /// @param traceParent the trace context to store with the items, or empty. Nodes below feature
   ///   level 3 reject it
-  /// @param fields the `fields` parameter of `Accept`: `all` if the client asked for all response
-  ///   fields, `published` if it must get only those numbered below 100, or else empty
   /// @param span the `traceparent` of this node's span for the call, or empty. It is neither stored
   ///   nor signed, so nodes of all versions accept it
   /// @param caller the caller's name for the audit log, or empty if the call is not audited
   public record ClientHeaders(
-      String idempotencyKey, String traceParent, String fields, String span, String caller) {
-    public static final ClientHeaders NONE = new ClientHeaders("", "", "", "", "");
-
-    private String accept() {
-      return fields.isEmpty() ? PROTOBUF : PROTOBUF + ";fields=" + fields;
-    }
+      String idempotencyKey, String traceParent, String span, String caller) {
+    public static final ClientHeaders NONE = new ClientHeaders("", "", "", "");
   }
 
   /// A success or error response in protobuf. Its body must be closed.
@@ -206,7 +203,7 @@ public final class PeerClient implements PeerLink, AutoCloseable {
           timeout.toMillis(),
           path,
           contentType,
-          headers.accept(),
+          ACCEPT,
           partition,
           headers.idempotencyKey(),
           headers.traceParent(),
@@ -380,7 +377,7 @@ public final class PeerClient implements PeerLink, AutoCloseable {
   private static Map<String, String> headers(Outgoing outgoing) {
     Map<String, String> headers = new LinkedHashMap<>();
     headers.put("Content-Type", outgoing.contentType());
-    headers.put("Accept", outgoing.headers().accept());
+    headers.put("Accept", ACCEPT);
     if (!outgoing.headers().idempotencyKey().isEmpty()) {
       headers.put("Idempotency-Key", outgoing.headers().idempotencyKey());
     }

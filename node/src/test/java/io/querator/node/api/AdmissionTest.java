@@ -153,6 +153,6 @@ class AdmissionTest {
         "Authorization",
         "Bearer " + AdminKey.TEXT,
         "Accept",
-        "application/json;fields=all");
+        "application/json");
   }
 }

@@ -36,12 +36,7 @@ class CancelAccessTest {
 
   private Answer with(String key, String call, String json) {
     return node.postWith(
-        "/v1/" + call,
-        json,
-        "Authorization",
-        "Bearer " + key,
-        "Accept",
-        "application/json;fields=all");
+        "/v1/" + call, json, "Authorization", "Bearer " + key, "Accept", "application/json");
   }
 
   private JsonNode admin(String call, String json) {

@@ -30,8 +30,7 @@ class JobEdgeCasesTest {
   }
 
   private JsonNode post(String call, String json) {
-    TestNode.Answer answer =
-        node.postWith("/v1/" + call, json, "Accept", "application/json;fields=all");
+    TestNode.Answer answer = node.postWith("/v1/" + call, json, "Accept", "application/json");
     assertThat(answer.status()).as("%s", answer.body()).isEqualTo(200);
     return answer.body();
   }

@@ -28,9 +28,6 @@ class LastAttemptTest {
 
   private TestNode.Answer post(String call, String fields) {
     return node.postWith(
-        "/v1/" + call,
-        "{'queue_name':'jobs'," + fields + "}",
-        "Accept",
-        "application/json;fields=all");
+        "/v1/" + call, "{'queue_name':'jobs'," + fields + "}", "Accept", "application/json");
   }
 }

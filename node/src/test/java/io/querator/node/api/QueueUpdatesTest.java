@@ -164,8 +164,7 @@ class QueueUpdatesTest {
 
   private JsonNode post(String call, String queue, String fields) {
     String body = "{'queue_name':'" + queue + (fields.isEmpty() ? "'" : "'," + fields) + "}";
-    TestNode.Answer answer =
-        node.postWith("/v1/" + call, body, "Accept", "application/json;fields=all");
+    TestNode.Answer answer = node.postWith("/v1/" + call, body, "Accept", "application/json");
     assertThat(answer.status()).as("%s: %s", call, answer.body()).isEqualTo(200);
     return answer.body();
   }

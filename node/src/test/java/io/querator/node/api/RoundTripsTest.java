@@ -176,7 +176,7 @@ class RoundTripsTest {
 
   private String produce() {
     String request = "{'queue_name':'q','request_timeout':'1m','items':[{'utf8':'job'}]}";
-    return node.postWith("/v1/queue.produce", request, "Accept", "application/json;fields=all")
+    return node.postWith("/v1/queue.produce", request, "Accept", "application/json")
         .body()
         .at("/ids/0")
         .asText();

@@ -128,7 +128,7 @@ final class SpansTest {
         "{'queue_name':'%s','client_id':'c','batch_size':9,'request_timeout':'%s'}"
             .formatted(queue, timeout),
         "Accept",
-        "application/json;fields=all",
+        "application/json",
         "traceparent",
         traceParent);
   }

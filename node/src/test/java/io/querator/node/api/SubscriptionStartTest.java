@@ -51,8 +51,7 @@ class SubscriptionStartTest {
   }
 
   private TestNode.Answer call(String name, String json) {
-    TestNode.Answer answer =
-        node.postWith("/v1/" + name, json, "Accept", "application/json;fields=all");
+    TestNode.Answer answer = node.postWith("/v1/" + name, json, "Accept", "application/json");
     assertThat(answer.status()).as("%s", answer.body()).isEqualTo(200);
     return answer;
   }

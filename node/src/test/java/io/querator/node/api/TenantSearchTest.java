@@ -105,7 +105,7 @@ final class TenantSearchTest {
             "/v1/" + path,
             "{'queue_name':'%s'%s}".formatted(queue, fields),
             "Accept",
-            "application/json;fields=all");
+            "application/json");
     assertThat(answer.status()).as("%s", answer).isEqualTo(200);
     return answer.body();
   }

@@ -22,7 +22,7 @@ class UnsetTimesTest {
 
   private JsonNode call(String call, String fields) {
     TestNode.Answer answer =
-        node.postWith("/v1/" + call, "{" + fields + "}", "Accept", "application/json;fields=all");
+        node.postWith("/v1/" + call, "{" + fields + "}", "Accept", "application/json");
     assertThat(answer.status()).as("%s: %s", call, answer.body()).isEqualTo(200);
     return answer.body();
   }

@@ -46,12 +46,7 @@ class WorkflowViewTest {
 
   private TestNode.Answer with(String key, String call, String json) {
     return node.postWith(
-        "/v1/" + call,
-        json,
-        "Authorization",
-        "Bearer " + key,
-        "Accept",
-        "application/json;fields=all");
+        "/v1/" + call, json, "Authorization", "Bearer " + key, "Accept", "application/json");
   }
 
   private JsonNode call(String call, String json) {

@@ -131,12 +131,12 @@ final class ExampleRequestIT {
   }
 
   @Test
-  void stillNeedsATimeoutInProtobuf() throws IOException, InterruptedException {
+  void needsNoTimeoutInProtobuf() throws IOException, InterruptedException {
     byte[] request = queue.produceRequest("a").clearRequestTimeout().build().toByteArray();
 
     HttpResponse<String> answer = post("application/protobuf", request);
 
-    assertThat(answer.statusCode()).isEqualTo(400);
-    assertThat(answer.body()).contains("request timeout is required");
+    assertThat(answer.statusCode()).isEqualTo(200);
+    assertThat(queue.total()).isOne();
   }
 }

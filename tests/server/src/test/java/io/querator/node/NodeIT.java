@@ -67,7 +67,7 @@ class NodeIT {
     node.awaitOutput("The dashboard: http://localhost:" + node.port() + "/");
 
     assertThat(node.post("/v1/queues.create", create()).body()).isEqualTo("{\"code\":200}");
-    assertThat(node.post("/v1/queue.produce", produce()).body()).isEqualTo("{\"code\":200}");
+    assertThat(node.post("/v1/queue.produce", produce()).body()).contains("\"ids\":[");
     assertThat(node.get("/health").statusCode()).isEqualTo(200);
     assertThat(node.get("/health/ready").statusCode()).isEqualTo(200);
     assertThat(node.get("/openapi.yaml").body()).contains("openapi: 3.1");
@@ -156,7 +156,7 @@ class NodeIT {
     node.awaitReady();
 
     assertThat(node.post("/v1/queues.create", create()).body()).isEqualTo("{\"code\":200}");
-    assertThat(node.post("/v1/queue.produce", produce()).body()).isEqualTo("{\"code\":200}");
+    assertThat(node.post("/v1/queue.produce", produce()).body()).contains("\"ids\":[");
     assertThat(Files.getOwner(directory.resolve("data/postgres")).getName()).isEqualTo("nobody");
     assertThat(node.signal("TERM").awaitEnd()).isZero();
     assertThat(database()).isEmpty();

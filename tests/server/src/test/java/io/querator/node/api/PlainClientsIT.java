@@ -73,7 +73,7 @@ class PlainClientsIT {
     String output = new String(client.getInputStream().readAllBytes(), UTF_8);
 
     assertThat(client.waitFor()).as(output).isZero();
-    assertThat(output.strip()).isEqualTo("{\"code\":200}");
+    assertThat(output.strip()).contains("\"ids\":[");
     takeTheItem();
   }
 
@@ -98,7 +98,7 @@ class PlainClientsIT {
             .build();
     try (HttpClient client = HttpClient.newBuilder().version(HttpClient.Version.HTTP_2).build()) {
       assertThat(client.send(request, HttpResponse.BodyHandlers.ofString()).body())
-          .isEqualTo("{\"code\":200}");
+          .contains("\"ids\":[");
     }
     takeTheItem();
   }

@@ -120,7 +120,7 @@ public final class ApiClient implements AutoCloseable {
     return answer.as(call.answer());
   }
 
-  /// Like [#ok], but always asks for the optional fields of the response.
+  /// Like [#ok], with the header that the SDKs send.
   public <A extends Message> A all(Call<?, A> call, MessageOrBuilder request) {
     Answer answer = send(call, request, Encoding.any(), "application/json;fields=all");
     if (!answer.ok()) {

@@ -81,7 +81,7 @@ class HttpServerIT {
 
   @Test
   void takesAnEmptyProtobufBody() throws IOException {
-    String contentType = "Content-Type: application/protobuf\r\n";
+    String contentType = "Content-Type: application/protobuf\r\nAccept: application/json\r\n";
 
     assertThat(client.exchange(post(TestApi.INFO, contentType, "")).body()).isEqualTo("{}");
     assertThat(
@@ -244,6 +244,8 @@ class HttpServerIT {
         "text/html, APPLICATION/JSON;charset=utf-8",
         "text/html\r\nAccept: application/json",
         "Application/JSON",
+        "application/json;fields=all",
+        "application/json, application/protobuf;fields=all",
         ""
       })
   void answersJsonTo(String accept) throws IOException {
@@ -251,8 +253,6 @@ class HttpServerIT {
 
     assertThat(answer.status()).isEqualTo(200);
     assertThat(answer.header("Content-Type")).isEqualTo("application/json");
-    assertThat(API.contexts.getFirst().optionalFields()).isFalse();
-    assertThat(API.contexts.getFirst().timeoutOptional()).isTrue();
   }
 
   @ParameterizedTest
@@ -282,38 +282,26 @@ class HttpServerIT {
   @ParameterizedTest
   @ValueSource(
       strings = {
-        "application/json;fields=all",
-        "application/json; fields=all",
-        "application/json;q=1;Fields=ALL",
-        "*/*;fields=all, text/html",
-        "application/json, application/json;fields=all",
-        "application/json\r\nAccept: application/json;fields=all",
-        "application/json;fields=all\r\nAccept: application/json",
-        "text/plain, application/json;fields=all, */*",
-        "application/protobuf",
-        "text/plain, application/json;q=0.8, application/protobuf;q=0.9",
-        "application/json;q=0, */*"
+        "Accept: application/protobuf",
+        "Accept: application/protobuf;fields=published",
+        "Accept: text/plain, application/json;q=0.8, application/protobuf;q=0.9",
+        "Accept: application/json;q=0, */*"
       })
-  void letsClientsAskForAllFields(String accept) throws IOException {
-    Response answer = client.exchange(post(TestApi.INFO, "Accept: " + accept + "\r\n", "{}"));
+  void answersProtobufTo(String header) throws IOException {
+    Response answer = client.exchange(post(TestApi.INFO, header + "\r\n", "{}"));
 
     assertThat(answer.status()).isEqualTo(200);
-    assertThat(API.contexts.getFirst().optionalFields()).isTrue();
+    assertThat(answer.header("Content-Type")).isEqualTo("application/protobuf");
   }
 
   @ParameterizedTest
-  @ValueSource(
-      strings = {
-        "application/json;fields=some",
-        "application/json, x;fields=all",
-        "application/json, application/protobuf;fields=all",
-        "application/json, */*;fields=all;q=0",
-        "application/json;xfields=all"
-      })
-  void doesNotTakeOtherParametersForThat(String accept) throws IOException {
-    client.exchange(post(TestApi.INFO, "Accept: " + accept + "\r\n", "{}"));
+  @CsvSource({"'',200", "malformed,455"})
+  void answersAProtobufRequestWithoutAcceptInProtobuf(String body, int status) throws IOException {
+    Response answer =
+        client.exchange(post(TestApi.INFO, "Content-Type: application/protobuf\r\n", body));
 
-    assertThat(API.contexts.getFirst().optionalFields()).isFalse();
+    assertThat(answer.status()).isEqualTo(status);
+    assertThat(answer.header("Content-Type")).isEqualTo("application/protobuf");
   }
 
   @ParameterizedTest
@@ -397,7 +385,6 @@ class HttpServerIT {
     assertThat(context.idempotencyKey()).isEqualTo("k-1");
     assertThat(context.spanParent()).isEmpty();
     assertThat(context.caller()).isEqualTo(new Caller("me"));
-    assertThat(context.timeoutOptional()).isTrue();
     assertThat(context.listed()).isEqualTo(3000);
   }
 

@@ -6,6 +6,9 @@ import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import com.google.protobuf.Descriptors.Descriptor;
+import com.google.protobuf.Descriptors.FieldDescriptor;
+import io.querator.client.Call;
 import io.querator.node.contract.Answer;
 import io.querator.node.contract.ApiClient;
 import java.time.Duration;
@@ -17,21 +20,38 @@ import java.util.List;
 record Exchange(String path, JsonNode request, JsonNode answer) {
   private static final ObjectMapper JSON = new ObjectMapper();
   private static final String LEASE_DEADLINE = "lease_deadline";
+  private static final int FIRST_ADDED_NUMBER = 100;
 
-  /// Makes a call as a client that does not ask for `fields=all`.
+  /// Makes a call, and keeps only the fields of the answer that every release has.
   ///
   /// @param request JSON in which `'` stands for `"`
   static Exchange of(ApiClient api, String path, String request) {
     return of(api, path, read(request.replace('\'', '"')));
   }
 
-  /// Like [#of], but the answer also has the fields that were added after version 0.1.0.
+  /// Like [#of], but with the whole answer. Releases up to 0.8.0 need `fields=all` for that.
   static Exchange withAllFields(ApiClient api, String path, String request) {
     return of(api, path, read(request.replace('\'', '"')), "application/json;fields=all");
   }
 
   private static Exchange of(ApiClient api, String path, JsonNode request) {
-    return of(api, path, request, "application/json");
+    Exchange exchange = of(api, path, request, "application/json");
+    removeAddedFields(exchange.answer, Call.at(path).orElseThrow().answer().getDescriptorForType());
+    return exchange;
+  }
+
+  private static void removeAddedFields(JsonNode json, Descriptor type) {
+    if (!(json instanceof ObjectNode message)) {
+      json.forEach(element -> removeAddedFields(element, type));
+      return;
+    }
+    for (FieldDescriptor field : type.getFields()) {
+      if (field.getNumber() >= FIRST_ADDED_NUMBER) {
+        message.remove(field.getJsonName());
+      } else if (field.getType() == FieldDescriptor.Type.MESSAGE && !field.isMapField()) {
+        removeAddedFields(message.path(field.getJsonName()), field.getMessageType());
+      }
+    }
   }
 
   private static Exchange of(ApiClient api, String path, JsonNode request, String accept) {

@@ -276,7 +276,6 @@ class ContractIT {
   /// How an answer is asked for.
   private enum Accept {
     JSON("application/json", "application/json"),
-    ALL_FIELDS("application/json;fields=all", "application/json"),
     PROTOBUF("application/protobuf", "application/protobuf");
 
     private final String header;

@@ -144,7 +144,7 @@ class FindItemIT {
   }
 
   @ParameterizedTest
-  @ValueSource(strings = {"application/json;fields=all", "application/protobuf;fields=all"})
+  @ValueSource(strings = {"application/json", "application/protobuf"})
   void deletesItemsByTheirOriginalIds(String accept) {
     TestQueue queue = server.queue();
     String moved = produced(queue, TestQueue.item("moved"));
@@ -160,23 +160,7 @@ class FindItemIT {
     Reply reply =
         server.api().send(Call.STORAGE_ITEMS_DELETE, request, Encoding.any(), accept).reply();
 
-    assertThat(reply.getCode()).isEqualTo(200);
+    assertThat(reply.getNotFoundList()).containsExactly(Contract.FOREIGN_ID);
     assertThat(TestQueue.payloads(queue.items())).containsExactly("other");
-  }
-
-  @Test
-  void deletesOnlyByCurrentIdForOldClients() {
-    TestQueue queue = server.queue();
-    String moved = produced(queue, TestQueue.item("moved"));
-    retry(queue, "", false);
-
-    Reply _ =
-        server
-            .api()
-            .ok(
-                Call.STORAGE_ITEMS_DELETE,
-                StorageItemsDeleteRequest.newBuilder().setQueueName(queue.name()).addIds(moved));
-
-    assertThat(queue.total()).isEqualTo(1);
   }
 }

@@ -14,7 +14,6 @@ import io.querator.node.contract.Times;
 import java.time.Duration;
 import java.util.List;
 import org.junit.jupiter.api.Tag;
-import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -34,7 +33,7 @@ class ProducedItemsIT {
   }
 
   @ParameterizedTest
-  @ValueSource(strings = {"application/json;fields=all", "application/protobuf"})
+  @ValueSource(strings = {"application/json", "application/protobuf"})
   void namesThePartitionAndTheIds(String accept) {
     TestQueue queue = server.queue(info -> info.setRequestedPartitions(2));
 
@@ -53,7 +52,7 @@ class ProducedItemsIT {
   }
 
   @ParameterizedTest
-  @ValueSource(strings = {"application/json;fields=all", "application/protobuf"})
+  @ValueSource(strings = {"application/json", "application/protobuf"})
   void returnsTheOriginalIdsForARepeatedRequest(String accept) {
     TestQueue queue = server.queue();
     QueueProduceItem delayed = TestQueue.item("b").toBuilder().setDelay("1h").build();
@@ -77,16 +76,5 @@ class ProducedItemsIT {
     Reply other = produce(request.setItems(1, delayed.toBuilder().setDelay("2h")), accept);
     assertThat(other.getMessage())
         .isEqualTo("idempotency key is invalid; it has been used for a request with other items");
-  }
-
-  @Test
-  void returnsNoNewFieldsToOldClients() {
-    TestQueue queue = server.queue();
-    QueueProduceRequest.Builder request = queue.produceRequest("a").setIdempotencyKey("key");
-
-    for (int i = 0; i < 2; i++) {
-      assertThat(server.api().send(Call.QUEUE_PRODUCE, request, Encoding.JSON, "*/*").text())
-          .isEqualTo("{\"code\":200}");
-    }
   }
 }

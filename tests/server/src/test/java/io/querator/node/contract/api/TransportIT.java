@@ -272,7 +272,7 @@ class TransportIT {
     Answer answer = api.exchange("POST", INFO, request, "Content-Type", type);
 
     assertThat(answer.status()).isEqualTo(200);
-    assertThat(answer.header("Content-Type")).isEqualTo(JSON);
+    assertThat(answer.header("Content-Type")).isEqualTo(PROTOBUF);
   }
 
   @ParameterizedTest
@@ -400,7 +400,7 @@ class TransportIT {
     Answer produced = api.json(Call.QUEUE_PRODUCE.path(), item.formatted(base64));
     Answer listed = api.json(Call.STORAGE_ITEMS_LIST.path(), named());
 
-    assertThat(produced.text()).isEqualTo("{\"code\":200}");
+    assertThat(produced.text()).contains("\"ids\":[");
     assertThat(listed.text()).contains("\"payload\":\"+/+/YQ==\"");
   }
 
@@ -485,7 +485,8 @@ class TransportIT {
   @ParameterizedTest
   @MethodSource("calls")
   void treatsAnEmptyProtobufBodyAsAnEmptyMessage(Call<?, ?> call) {
-    Answer protobuf = api.exchange("POST", call.path(), new byte[0], "Content-Type", PROTOBUF);
+    Answer protobuf =
+        api.exchange("POST", call.path(), new byte[0], "Content-Type", PROTOBUF, "Accept", JSON);
     Answer json = api.json(call.path(), "{}");
 
     assertThat(protobuf.status()).isEqualTo(json.status()).isNotEqualTo(455);

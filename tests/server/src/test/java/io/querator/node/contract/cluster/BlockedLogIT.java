@@ -45,10 +45,7 @@ final class BlockedLogIT {
 
   private static Answer put(ApiClient api, String queue) {
     return api.json(
-        "/v1/queues.put",
-        "{'queue_name': '" + queue + "'}",
-        "Accept",
-        "application/json;fields=all");
+        "/v1/queues.put", "{'queue_name': '" + queue + "'}", "Accept", "application/json");
   }
 
   @Test

@@ -163,10 +163,7 @@ abstract class SeveralNodesWorkers extends SeveralNodes {
     Reply again = first.toBuilder().setRepeated(true).build();
     for (String node : NODES) {
       assertThat(produce(node, request, "application/protobuf")).as(node).isEqualTo(again);
-      assertThat(produce(node, request, "application/json;fields=all")).as(node).isEqualTo(again);
-      assertThat(produce(node, request, "application/json"))
-          .as(node)
-          .isEqualTo(Reply.newBuilder().setCode(200).build());
+      assertThat(produce(node, request, "application/json")).as(node).isEqualTo(again);
     }
     QueueLeaseResponse leased = on("b", queue).lease(2);
     assertThat(leased.getPartition()).isEqualTo(first.getPartition());
@@ -219,11 +216,7 @@ abstract class SeveralNodesWorkers extends SeveralNodes {
       assertThat(
               cluster
                   .api(node)
-                  .send(
-                      Call.STORAGE_ITEMS_DELETE,
-                      request,
-                      Encoding.any(),
-                      "application/json;fields=all")
+                  .send(Call.STORAGE_ITEMS_DELETE, request, Encoding.any(), "application/json")
                   .status())
           .isEqualTo(200);
       assertThat(queue.total()).as(node).isZero();

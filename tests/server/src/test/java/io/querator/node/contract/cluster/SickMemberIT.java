@@ -28,8 +28,7 @@ final class SickMemberIT {
   private static CompletableFuture<Answer> call(TestCluster cluster, String name, String queue) {
     String request = "{'queue_name': '" + queue + "'}";
     return CompletableFuture.supplyAsync(
-        () ->
-            cluster.api("a").json("/v1/" + name, request, "Accept", "application/json;fields=all"),
+        () -> cluster.api("a").json("/v1/" + name, request, "Accept", "application/json"),
         Thread::startVirtualThread);
   }
 

@@ -33,8 +33,7 @@ record SpreadGroups(ApiClient api, TestQueue queue) {
   }
 
   Reply produce(QueueProduceRequest.Builder request) {
-    Answer answer =
-        api.send(Call.QUEUE_PRODUCE, request, Encoding.any(), "application/json;fields=all");
+    Answer answer = api.send(Call.QUEUE_PRODUCE, request, Encoding.any(), "application/json");
     assertThat(answer.status()).as(answer.toString()).isEqualTo(200);
     return answer.reply();
   }

@@ -91,8 +91,7 @@ class DashboardCostIT {
       assertThat(
               cluster
                   .api("a")
-                  .json(
-                      Call.QUEUES_OVERVIEW.path(), request, "Accept", "application/json;fields=all")
+                  .json(Call.QUEUES_OVERVIEW.path(), request, "Accept", "application/json")
                   .ok())
           .isTrue();
     }

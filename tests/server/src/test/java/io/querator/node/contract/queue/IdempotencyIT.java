@@ -55,7 +55,7 @@ class IdempotencyIT {
     withHeader(request.clone().clearIdempotencyKey(), key);
     Answer both = withHeader(request, key);
 
-    assertThat(both.text()).isEqualTo("{\"code\":200}");
+    assertThat(both.text()).contains("\"ids\":[");
     assertThat(queue.total()).isEqualTo(2);
   }
 

@@ -626,8 +626,8 @@ class LeaseIT {
     Answer curl = api.json(path, request, "Content-Type", "application/json", "Accept", "*/*");
     Answer silent = api.json(path, request, "Content-Type", "application/json");
 
-    assertThat(curl.text()).isEqualTo("{\"code\":200}");
-    assertThat(silent.text()).isEqualTo(curl.text());
+    assertThat(curl.text()).contains("\"ids\":[");
+    assertThat(silent.text()).contains("\"ids\":[");
     assertThat(queue.total()).isEqualTo(2);
     QueueLeaseItem item = queue.leaseOne();
     assertThat(item.getBytes().toStringUtf8()).isEqualTo("{\"email\": \"user@example.com\"}");

@@ -533,6 +533,6 @@ abstract class OperatorCallsContract {
         "Content-Type",
         "application/json",
         "Accept",
-        "application/json;fields=all");
+        "application/json");
   }
 }

@@ -38,7 +38,7 @@ class PrioritiesIT {
 
   /// With the fields that are numbered from 100 on.
   private <A extends Message> A all(Call<?, A> call, MessageOrBuilder request) {
-    Answer answer = server.api().send(call, request, Encoding.any(), "application/json;fields=all");
+    Answer answer = server.api().send(call, request, Encoding.any(), "application/json");
     assertThat(answer.status()).as(answer.toString()).isEqualTo(200);
     return answer.as(call.answer());
   }

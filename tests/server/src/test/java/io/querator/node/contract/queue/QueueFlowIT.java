@@ -32,7 +32,7 @@ class QueueFlowIT {
     QueuesInfoRequest.Builder ask = QueuesInfoRequest.newBuilder().setQueueName(queue.name());
     return server
         .api()
-        .send(Call.QUEUES_INFO, ask, Encoding.any(), "application/json;fields=all")
+        .send(Call.QUEUES_INFO, ask, Encoding.any(), "application/json")
         .as(Call.QUEUES_INFO.answer())
         .getFlow();
   }

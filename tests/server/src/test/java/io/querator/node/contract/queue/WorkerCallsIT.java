@@ -51,7 +51,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 @ExtendWith(SharedServer.class)
 @Tag("basic")
 class WorkerCallsIT {
-  private static final String ALL = "application/json;fields=all";
+  private static final String ALL = "application/json";
 
   private final TestServer server;
 
@@ -373,7 +373,7 @@ class WorkerCallsIT {
   }
 
   @Test
-  void returnsNoNewFieldsToOldClients() {
+  void returnsAllFieldsInPlainJson() {
     TestQueue queue = server.queue(info -> info.setRetryDelay("1s"));
     queue.produce("a", "b");
 
@@ -385,12 +385,7 @@ class WorkerCallsIT {
                 queue.leaseRequest(1, "1m").build(),
                 Encoding.JSON,
                 "application/json");
-    Answer all =
-        server
-            .api()
-            .send(Call.QUEUE_LEASE, queue.leaseRequest(1, "1m").build(), Encoding.JSON, ALL);
 
-    assertThat(plain.text()).doesNotContain("lease_left").doesNotContain("created_at");
-    assertThat(all.text()).contains("\"lease_left\":\"").contains("\"created_at\":\"");
+    assertThat(plain.text()).contains("\"lease_left\":\"").contains("\"created_at\":\"");
   }
 }

@@ -77,7 +77,7 @@ class SqsAccessIT {
   private APIKeyCreateResponse create(APIKeyCreateRequest.Builder key) {
     return server
         .api()
-        .send(Call.APIKEYS_CREATE, key, Encoding.JSON, "application/json;fields=all")
+        .send(Call.APIKEYS_CREATE, key, Encoding.JSON, "application/json")
         .as(APIKeyCreateResponse.getDefaultInstance());
   }
 

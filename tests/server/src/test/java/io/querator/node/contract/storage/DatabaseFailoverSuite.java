@@ -244,7 +244,7 @@ abstract class DatabaseFailoverSuite {
   }
 
   private static String call(TestServer node, String call, String json) {
-    Answer answer = node.api().json("/v1/" + call, json, "Accept", "application/json;fields=all");
+    Answer answer = node.api().json("/v1/" + call, json, "Accept", "application/json");
     assertThat(answer.status()).as(answer.toString()).isEqualTo(200);
     return answer.text();
   }

@@ -75,7 +75,7 @@ class JobLookupIT {
   }
 
   @Test
-  void deletesInAllPartitionsForAClientThatKnowsNoNewFields() {
+  void deletesInAllPartitions() {
     ApiClient api = JobNodes.on(Database.POSTGRES).api();
     LookupQueue queue = LookupQueue.create(JobNodes.calls(Database.POSTGRES), 4, false);
     List<String> ids = IntStream.range(0, 8).mapToObj(i -> queue.add(i % 4, "")).toList();
@@ -88,7 +88,7 @@ class JobLookupIT {
                 .addAllIds(ids)
                 .addIds(Contract.FOREIGN_ID));
 
-    assertThat(reply.getNotFoundList()).isEmpty();
+    assertThat(reply.getNotFoundList()).containsExactly(Contract.FOREIGN_ID);
     assertThat(queue.delete(api, ids)).isEqualTo(ids);
   }
 
