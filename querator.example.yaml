@@ -127,9 +127,6 @@ queue:
   # How many partitions may load their state from one database at the same time, for example at startup.
   # Range: 1 to 1,000.
   loads-max: 16
-  # If true, deleting a queue requires `force` when the queue has items or is another queue's dead-letter queue. If
-  # false, this check applies only to requests with the header `Accept: application/json;fields=all`.
-  delete-needs-force: false
   # Limits on each partition. You will rarely need to change them.
   partition:
     # The maximum number of items in one commit. Range: 1 to 100,000.

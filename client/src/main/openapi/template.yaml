@@ -1153,11 +1153,11 @@ calls:
       - 454 internal error, try your request again
   /v1/queues.delete:
     tag: queues
-    summary: Deletes a queue and all its items.
+    summary: Deletes a queue. One that is in use needs `force`.
     description: |
-      Without `force`, the call refuses to delete a queue that has items or is another queue's dead-letter queue, provided
-      that the request has `Accept: application/json;fields=all` or the node is configured to require `force`. It then never
-      deletes an item that arrives at the same time. Calls that are waiting on the queue get 453.
+      Without `force`, the call refuses to delete a queue that has items, schedules or kept events, or is another queue's
+      dead-letter queue. It never deletes an item that arrives at the same time. With `force`, it deletes the queue with everything
+      in it. Calls that are waiting on the queue get 453.
     requests:
       a-queue: {"queue_name":"email-queue"}
     errors:

@@ -158,7 +158,7 @@ export class Client {
     return readStats(await this.#send({ name: `backlog/${encodeURIComponent(name)}` }));
   }
 
-  /** Deletes a queue. A queue that has items needs `force`. */
+  /** Deletes a queue. One that has items or schedules, or is a dead-letter queue, needs `force`. */
   async deleteQueue(name: string, options: { force?: boolean } = {}): Promise<void> {
     checkOptions("the options of deleteQueue", options, { force: true });
     await this.call("queues.delete", { queue_name: name, force: options.force });

@@ -344,7 +344,7 @@ class AsyncClientMethods:
         await self.call("redrives.stop", {"dead_queue": dead_queue})
 
     async def delete_queue(self, name: str, *, force: bool = False) -> None:
-        """Deletes a queue. One that has items needs `force`."""
+        """Deletes a queue. One that has items or schedules, or is a dead-letter queue, needs `force`."""
         await self.call("queues.delete", {"queue_name": name, "force": force})
 
     async def get_flow(self, queue: str) -> Flow:

@@ -259,7 +259,10 @@ public final class Refusals {
       case TOO_MANY_PARTITIONS ->
           throw invalid("partitions is invalid; there are too many partitions");
       case NOT_EMPTY ->
-          throw invalid("queue cannot be deleted; '" + name + "' is not empty, use force");
+          throw invalidField(
+              "queue cannot be deleted; '" + name + "' is not empty, use force",
+              "force",
+              "schedules, kept items and items on their way to another queue count too");
       case IS_DEAD_QUEUE ->
           throw invalid(
               "queue cannot be deleted; '"

@@ -200,9 +200,6 @@ public record Options(
     if (webhooks > 0 || route.topic()) {
       features.add(NodeFeature.PUSH);
     }
-    if (deletions > 0) {
-      features.add(NodeFeature.GUARDED_DELETION);
-    }
     if (hasMistakes()) {
       features.add(NodeFeature.MAINTENANCE);
     }

@@ -538,14 +538,10 @@ public final class QueratorClient implements AutoCloseable {
     return call(Call.QUEUES_INFO, request);
   }
 
-  /// Removes a queue only if it has no items and is not the dead-letter queue of another queue.
+  /// Removes a queue. It needs `force` if it has items, schedules or kept events, or is the
+  /// dead-letter queue of another queue.
   ///
   /// @throws QueratorException with code 400 if the queue is in use
-  public void deleteEmptyQueue(String queueName) {
-    deleteQueue(QueuesDeleteRequest.newBuilder().setQueueName(queueName).build());
-  }
-
-  /// Removes a queue. A queue that is in use, for example because it has items, needs `force`.
   public void deleteQueue(QueuesDeleteRequest request) {
     call(Call.QUEUES_DELETE, request);
   }

@@ -157,21 +157,24 @@ public final class Partition {
     return loop.stats();
   }
 
-  /// Whether the exact counts show no items. Once the loop has ended, this describes what it left.
+  /// Whether the exact counts show no items, and there are no schedules. Once the loop has ended,
+  /// this describes what it left.
   public boolean isCertainlyEmpty() {
     PartitionStats stats = loop.statsWhileOpen();
     return stats.exact()
         && damage().isEmpty()
+        && !loop.hasSchedules()
         && stats.total() == 0
         && stats.scheduled() == 0
         && stats.chains().rows() == 0;
   }
 
-  /// Whether items are known to exist. While the counts are not exact, both this and
+  /// Whether items or schedules are known to exist. While the counts are not exact, both this and
   /// [#isCertainlyEmpty] can be false.
   public boolean certainlyHasItems() {
     PartitionStats stats = loop.statsWhileOpen();
     return !damage().isEmpty()
+        || loop.hasSchedules()
         || stats.total() > 0
         || stats.leased() > 0
         || stats.headPlacedAt() != Long.MAX_VALUE

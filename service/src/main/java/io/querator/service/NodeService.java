@@ -294,7 +294,7 @@ public final class NodeService implements AutoCloseable {
     ServiceSettings settings = setup.settings();
     DeletionGuard guard =
         new DeletionGuard(
-            catalogue, follower, queueSeals, peers, router, () -> clusterSupports(Release.V0_7));
+            catalogue, follower, queueSeals, peers, router);
     return new QueueDefinitions(
         catalogue,
         storages,

@@ -17,8 +17,6 @@ import org.jspecify.annotations.Nullable;
 ///   eighth of the heap
 /// @param waitersPerQueueMax how many lease requests may wait for one queue
 /// @param loadsMax how many partitions may load their state from one database concurrently
-/// @param deleteNeedsForce whether `force` is required to delete a queue that has items, or that is
-///   another queue's dead-letter queue
 /// @param partition the limits of each partition
 public record ServiceSettings(
     @Range(min = "1", max = "100_000") int queuesMax,
@@ -28,11 +26,10 @@ public record ServiceSettings(
     @Range(min = "16MiB", max = "1TiB") @Nullable ByteSize windowMemory,
     @Range(min = "1", max = "1_000_000") int waitersPerQueueMax,
     @Range(min = "1", max = "1_000") int loadsMax,
-    boolean deleteNeedsForce,
     PartitionLimits partition) {
   public static final ServiceSettings DEFAULT =
       new ServiceSettings(
-          10_000, 20_000, 1_000, 1_000_000, null, 20_000, 16, false, PartitionLimits.DEFAULT);
+          10_000, 20_000, 1_000, 1_000_000, null, 20_000, 16, PartitionLimits.DEFAULT);
 
   public ServiceSettings {
     requireNonNull(partition, "partition");

@@ -413,7 +413,7 @@ class ServedQueueTest {
   @Test
   void refusesMoreWaitersThanAllowed() {
     ServiceSettings few =
-        new ServiceSettings(10, 10, 10, 1_000, null, 1, 4, false, PartitionLimits.DEFAULT);
+        new ServiceSettings(10, 10, 10, 1_000, null, 1, 4, PartitionLimits.DEFAULT);
     try (TestService small =
         new TestService(few, List.of(TestService.memory("m", 1)), new MemoryCatalogue())
             .started()) {

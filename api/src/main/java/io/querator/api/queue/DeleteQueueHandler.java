@@ -25,8 +25,7 @@ public record DeleteQueueHandler(NodeService service, QueueLookup queues, Deadli
     QueueChecks.name(name);
     ServedQueue queue = queues.existing(name, context.access());
     List<String> warnings = endingSubscriptions(name, context.access());
-    boolean needsForce = context.optedIn() || service.definitions().deleteNeedsForce();
-    boolean ifUnused = needsForce && !request.getForce();
+    boolean ifUnused = !request.getForce();
     List<String> risks = ifUnused ? List.of() : new WorkAtRisk(service).ofDeletion(queue);
     DefinitionResult result =
         service.definitions().delete(name, ifUnused, deadlines.ofDefinition());

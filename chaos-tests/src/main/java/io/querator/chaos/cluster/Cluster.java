@@ -359,9 +359,6 @@ public final class Cluster implements AutoCloseable {
       first = maintenance.withPasswordFile(first);
     }
     first.forEach((key, value) -> settings.put(ChildNode.variable("storages.0." + key), value));
-    if (features.contains(NodeFeature.GUARDED_DELETION)) {
-      settings.put(ChildNode.variable("queue.delete-needs-force"), "true");
-    }
     if (features.contains(NodeFeature.PUSH)) {
       settings.put(ChildNode.variable("push.allow"), "127.0.0.1");
     }

@@ -8,8 +8,6 @@ public enum NodeFeature {
   PGPOOL_OUTBOX,
   /// The nodes read their database password from a file, and the cluster offers [Maintenance].
   MAINTENANCE,
-  /// The nodes delete a queue without `force` only if it is empty, for the Java client too.
-  GUARDED_DELETION,
   /// The nodes may push items to 127.0.0.1.
   PUSH,
   /// The nodes begin a new Raft log file after a few entries, so that they compact their logs as

@@ -292,7 +292,7 @@ export function remove(shown) {
         await call('queues.delete', request());
       } catch (problem) {
         const isInUse = problem instanceof Refusal && problem.code === 400 && !isRefusal(problem, 'no-queue');
-        if (isInUse && !request().force && (await items.isOutdated('The queue has items, or is the dead-letter queue of another queue.'))) {
+        if (isInUse && !request().force && (await items.isOutdated('The queue has items or schedules, or is the dead-letter queue of another queue.'))) {
           return question;
         }
         throw problem;

@@ -47,7 +47,6 @@ class RecordedSettingsTest {
       queue.window-memory ByteSize -
       queue.waiters-per-queue-max int 20000
       queue.loads-max int 16
-      queue.delete-needs-force boolean false
       queue.partition.turn-items int 5000
       queue.partition.turn-size ByteSize 16MiB
       queue.partition.mailbox-items int 100000

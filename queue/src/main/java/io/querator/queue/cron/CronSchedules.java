@@ -126,6 +126,10 @@ public final class CronSchedules {
     return byName.tailMap(pivot).values().stream();
   }
 
+  public boolean isEmpty() {
+    return byName.isEmpty();
+  }
+
   public Stream<ItemHead> rows() {
     return byName.values().stream().map(Entry::head);
   }

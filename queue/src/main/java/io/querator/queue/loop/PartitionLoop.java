@@ -163,6 +163,11 @@ public final class PartitionLoop {
     return publisher.firstDue();
   }
 
+  /// Whether the partition has cron schedules, or had some when the loop ended. Thread-safe.
+  public boolean hasSchedules() {
+    return publisher.hasSchedules();
+  }
+
   /// See `Partition.sendsDead`. Thread-safe.
   public boolean sendsDead() {
     return publisher.sendsDead();

@@ -29,6 +29,7 @@ final class StatsPublisher {
   private volatile boolean usesChains;
   private volatile boolean usesJobFormat;
   private volatile boolean sendsDead;
+  private volatile boolean hasSchedules;
   private volatile PendingWork pending = PendingWork.NONE;
   private volatile long nextReturn = Long.MAX_VALUE;
   private volatile OptionalLong freeSince = OptionalLong.empty();
@@ -76,6 +77,10 @@ final class StatsPublisher {
     return nextReturn;
   }
 
+  boolean hasSchedules() {
+    return hasSchedules;
+  }
+
   boolean sendsDead() {
     return sendsDead;
   }
@@ -118,6 +123,7 @@ final class StatsPublisher {
     }
     if (memory != null) {
       nestedQueues = memory.chains.nestedQueues();
+      hasSchedules = !memory.cron.isEmpty();
     }
     PartitionStats latest =
         memory == null ? PartitionStats.of(status) : stats(status, memory, totals, paused);

@@ -13,7 +13,6 @@ import io.querator.storage.catalog.QueueRecord;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -23,16 +22,12 @@ import org.jspecify.annotations.Nullable;
 /// [#refusalUnlessEmpty] only reads counts, so a queue that has items is never disturbed. An item
 /// can still arrive after that, which [#refusalUnlessSealed] rules out with the owners'
 /// [QueueSeals].
-///
-/// @param allNodesSeal whether all nodes have version 0.7.0 or newer. An older node would remove a
-///   seal without preventing the deletion
 public record DeletionGuard(
     Catalogue catalogue,
     CatalogueFollower follower,
     QueueSeals seals,
     Peers peers,
-    PartitionRouter router,
-    BooleanSupplier allNodesSeal) {
+    PartitionRouter router) {
   private static final Outcome<Boolean> HAS_NO_ITEMS = new Outcome.Done<>(true);
   private static final Outcome<Boolean> HAS_ITEMS = new Outcome.Done<>(false);
 
@@ -61,9 +56,6 @@ public record DeletionGuard(
   /// Returns null if the version of `stored` may be deleted. Otherwise the owners serve the
   /// partitions again.
   @Nullable DefinitionResult refusalUnlessSealed(ServedQueue queue, QueueRecord stored) {
-    if (!allNodesSeal.getAsBoolean()) {
-      return null;
-    }
     // The owners raise the version after a failed attempt, so the next one must not begin too soon.
     if (catalogue.queue(stored.name()).filter(now -> now.version() == stored.version()).isEmpty()) {
       return DefinitionResult.CONTENDED;

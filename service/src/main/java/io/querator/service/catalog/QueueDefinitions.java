@@ -407,11 +407,6 @@ public final class QueueDefinitions {
 
   // Delete
 
-  /// Returns whether deleting a queue that is in use always requires `force`.
-  public boolean deleteNeedsForce() {
-    return settings.deleteNeedsForce();
-  }
-
   /// Deletes a queue with its items, and waits until they are gone.
   ///
   /// @param ifUnused whether to delete the queue only if it is empty and is not another queue's

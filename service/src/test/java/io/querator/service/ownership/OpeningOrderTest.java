@@ -26,7 +26,7 @@ import org.junit.jupiter.api.Test;
 
 final class OpeningOrderTest {
   private static final ServiceSettings ONE_LOADER =
-      new ServiceSettings(100, 100, 100, 100, null, 100, 1, false, PartitionLimits.DEFAULT);
+      new ServiceSettings(100, 100, 100, 100, null, 100, 1, PartitionLimits.DEFAULT);
 
   private final PartitionStore store = new MemoryPartitionStore(InstantSource.system());
   private final Catalogue catalogue = new MemoryCatalogue();

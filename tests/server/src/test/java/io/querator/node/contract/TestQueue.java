@@ -84,8 +84,9 @@ public final class TestQueue {
     Reply _ = api.ok(Call.QUEUES_UPDATE, change.apply(info().toBuilder()));
   }
 
+  /// Deletes the queue with everything in it.
   public void delete() {
-    Reply _ = api.ok(Call.QUEUES_DELETE, QueuesDeleteRequest.newBuilder().setQueueName(name));
+    Reply _ = api.ok(Call.QUEUES_DELETE, QueuesDeleteRequest.newBuilder().setQueueName(name).setForce(true));
   }
 
   public QueueLogicalStats stats() {

@@ -37,7 +37,6 @@ class BoundsIT {
             "--queue-partitions-per-queue-max=8",
             "--queue-waiters-per-queue-max=3",
             "--queue-leases-max=1000",
-            "--queue-delete-needs-force=true",
             "--http-calls-max=20",
             "--http-produce-body-max=10kB");
     api = server.api();
@@ -213,7 +212,7 @@ class BoundsIT {
   // Force
 
   @Test
-  void needsForceToDeleteAQueueInUseIfConfigured() {
+  void needsForceToDeleteAQueueInUse() {
     TestQueue dead = queue(1);
     TestQueue queue = server.queue(info -> info.setDeadQueue(dead.name()));
     queues.add(queue);
@@ -224,9 +223,9 @@ class BoundsIT {
 
     Reply notEmpty = api.refused(Call.QUEUES_DELETE, request);
     Reply isDead = api.refused(Call.QUEUES_DELETE, request.clone().setQueueName(dead.name()));
-    empty.delete();
-    api.ok(Call.QUEUES_DELETE, request.setForce(true));
-    dead.delete();
+    api.ok(Call.QUEUES_DELETE, request.clone().setQueueName(empty.name()));
+    api.ok(Call.QUEUES_DELETE, request.clone().setForce(true));
+    api.ok(Call.QUEUES_DELETE, request.setQueueName(dead.name()));
 
     assertThat(notEmpty.getMessage())
         .isEqualTo("queue cannot be deleted; '" + queue.name() + "' is not empty, use force");

@@ -1,9 +1,11 @@
 package io.querator.node.contract.api;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
 import io.querator.client.Call;
+import io.querator.client.QueratorClient;
 import io.querator.client.message.PartitionInfo;
 import io.querator.client.message.QueueInfo;
 import io.querator.client.message.QueuesDeleteRequest;
@@ -288,7 +290,7 @@ class QueuesIT {
   }
 
   @Test
-  void deletesAnotherQueuesDeadLetterQueueWithoutForce() {
+  void aQueueOutlivesItsDeadLetterQueue() {
     TestQueue dead = server.queue();
     TestQueue queue = server.queue(info -> info.setDeadQueue(dead.name()));
     dead.produce("a");
@@ -300,40 +302,20 @@ class QueuesIT {
     assertThat(queue.lease(1).getItemsList()).hasSize(1);
   }
 
-  /// A client opts in with `fields=all`.
   @Test
-  void needsForceToDeleteAQueueInUseOnlyIfTheClientOptedIn() {
-    TestQueue dead = server.queue();
-    TestQueue queue = server.queue(info -> info.setDeadQueue(dead.name()));
-    dead.produce("a");
-    QueuesDeleteRequest request =
-        QueuesDeleteRequest.newBuilder().setQueueName(dead.name()).build();
-    String all = "application/json;fields=all";
+  void theJavaClientNeedsForceToDeleteAQueueWithItems() {
+    TestQueue queue = server.queue();
+    queue.produce("a");
+    var request = QueuesDeleteRequest.newBuilder().setQueueName(queue.name());
 
-    Answer notEmpty = api.send(Call.QUEUES_DELETE, request, Encoding.any(), all);
-    dead.complete(dead.lease(1));
-    Answer isDead = api.send(Call.QUEUES_DELETE, request, Encoding.any(), all);
-    boolean kept = dead.info().getQueueName().equals(dead.name());
-    dead.produce("b");
-    Answer published =
-        api.send(Call.QUEUES_DELETE, request, Encoding.PROTOBUF, "application/protobuf");
-    queue.produce("c");
-    Answer forced =
-        api.send(
-            Call.QUEUES_DELETE,
-            request.toBuilder().setQueueName(queue.name()).setForce(true),
-            Encoding.any(),
-            all);
+    try (QueratorClient client = server.client()) {
+      assertThatThrownBy(() -> client.deleteQueue(request.build()))
+          .hasMessageContaining("is not empty, use force");
+      assertThat(queue.total()).isOne();
+      client.deleteQueue(request.setForce(true).build());
+    }
 
-    assertThat(notEmpty.reply().getMessage())
-        .isEqualTo("queue cannot be deleted; '" + dead.name() + "' is not empty, use force");
-    assertThat(isDead.reply().getMessage())
-        .isEqualTo(
-            "queue cannot be deleted; '%s' is the dead queue of '%s', use force"
-                .formatted(dead.name(), queue.name()));
-    assertThat(kept).isTrue();
-    assertThat(published.status()).isEqualTo(200);
-    assertThat(forced.status()).isEqualTo(200);
+    assertThat(api.refused(Call.QUEUES_DELETE, request).getMessage()).contains("does not exist");
   }
 
   @Test

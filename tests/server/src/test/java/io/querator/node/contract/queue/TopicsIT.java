@@ -157,7 +157,7 @@ final class TopicsIT {
     subscribe(copying(topic, mail).setName("in"));
     subscribe(copying(mail, calls.queue()).setName("out"));
 
-    client.deleteQueue(QueuesDeleteRequest.newBuilder().setQueueName(mail).build());
+    client.deleteQueue(QueuesDeleteRequest.newBuilder().setQueueName(mail).setForce(true).build());
 
     assertThat(String.join(" ", warnings)).contains("'in' of '" + topic, "'out' of '" + mail);
   }
