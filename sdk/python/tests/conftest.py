@@ -30,7 +30,7 @@ def client(url):
 @pytest.fixture
 def queue(client):
     name = f"py-{uuid.uuid4()}"
-    client.create_queue(name, retry_delay=0.001)
+    client.create_queue(name, dead_queue="", retry_delay=0.001)
     yield name
     client.delete_queue(name, force=True)
 

@@ -33,11 +33,11 @@ export function nodeTest(name, body, timeout = 120_000) {
     const created = [queue];
     const newQueue = async (options, suffix = "") => {
       const name = `${queue}-${created.length}${suffix}`;
-      await client.createQueue(name, options);
+      await client.createQueue(name, { deadQueue: "", ...options });
       created.unshift(name);
       return name;
     };
-    await client.createQueue(queue, { retryDelayMs: 1 });
+    await client.createQueue(queue, { deadQueue: "", retryDelayMs: 1 });
     t.after(async () => {
       await Promise.all(workers.map((worker) => worker.stop(0)));
       for (const name of created) await client.deleteQueue(name, { force: true });

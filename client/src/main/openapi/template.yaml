@@ -1000,9 +1000,10 @@ calls:
     summary: Creates a queue.
     description: |
       Once the call has returned 200, the queue can be used on every node. `created_at`, `updated_at` and `partitions` are
-      ignored. Unless you set the retry fields, a failing item is retried at once and without limit, so prefer queues.put.
+      ignored. Unless you set the retry fields, a failing item is retried at once, until it has used `max_attempts`. Without
+      `dead_queue`, the first item that dies creates the dead-letter queue `NAME-dead`.
     requests:
-      a-queue: {"queue_name":"email-queue","lease_timeout":"1m","expire_timeout":"24h","max_attempts":10,"requested_partitions":2,"dead_queue":"","reference":"mail@example.com"}
+      a-queue: {"queue_name":"email-queue","lease_timeout":"1m","expire_timeout":"24h","max_attempts":10,"requested_partitions":2,"reference":"mail@example.com"}
     errors:
       - $ref: '#/components/x-messages/newQueue'
       - '400 keep is invalid; <go text> - expected format: 30s, 5m or 24h'

@@ -70,6 +70,20 @@ def test_counts_the_items_of_a_queue(admin, source):
         admin.queue_stats("absent")
 
 
+def test_a_created_queue_keeps_its_dead_items(client, queue):
+    def reject(item):
+        raise Reject(item.payload)
+
+    name = f"{queue}-kept"
+    client.create_queue(name)
+    client.produce(name, "a")
+    with Worker(name, reject, client=client):
+        until(lambda: client.call("queues.info", {"queue_name": name}).get("dead_queue"))
+    until(lambda: len(stored(client, f"{name}-dead")) == 1)
+    for each in (name, f"{name}-dead"):
+        client.delete_queue(each, force=True)
+
+
 def test_pauses_and_resumes_a_schedule_without_changing_it(admin, queue):
     def listed():
         return admin.call("schedules.list", {"queue_name": queue})["items"]

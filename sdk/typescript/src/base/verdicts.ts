@@ -96,7 +96,7 @@ type Caught<R> = Required<Error> extends Required<R> ? StepRejection : R;
 /** The errors that were passed to `Reject` in place of a text. */
 const reasons = new WeakMap<Error, unknown>();
 
-/** Throw it to move the item to the dead-letter queue. A queue without a dead-letter queue deletes the item. */
+/** Throw it to move the item to the dead-letter queue. A queue with an empty `deadQueue` deletes the item. */
 export class Reject extends Error {
   override name = "Reject";
   /** Makes a caught error a `StepRejection`, from TypeScript 5.3. As a member, `failure` would clash with those of subclasses. */

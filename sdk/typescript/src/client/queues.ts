@@ -11,7 +11,8 @@ const TIMEOUT_MS_MAX = 2_562_047 * 3_600_000;
 export interface QueueOptions {
   /**
    * The dead-letter queue, for items that are rejected, expired or out of attempts. With `""`, such items are deleted.
-   * `putQueue` creates it if necessary, and defaults to the queue's name followed by `-dead`. `createQueue` has no default.
+   * `putQueue` creates it if necessary, and defaults to the queue's name followed by `-dead`. After `createQueue`, the
+   * first dead item creates that queue.
    */
   deadQueue?: string;
   /** Default: 1. */
@@ -119,7 +120,7 @@ export function withDefaults(fields: QueueInfo): QueueInfo {
   return {
     requested_partitions: 1,
     max_attempts,
-    count_retries: max_attempts > 0,
+    count_retries: true,
     lease_timeout: "1m",
     expire_timeout: "720h",
     retry_delay: "1s",

@@ -47,7 +47,8 @@ export class FakeQueue {
     ["queue.produce", (fields) => this.#produce(fields)],
     [
       "queues.create",
-      (fields) => this.#putQueue({ ...fields, dead_queue: fields.dead_queue ?? "", create_only: this.#store.strict }),
+      (fields) =>
+        this.#putQueue({ ...fields, max_attempts: fields.max_attempts ?? 0, create_only: this.#store.strict }),
     ],
     ["queues.update", (fields) => this.#putQueue(fields)],
     ["queues.info", ({ queue_name }) => this.#store.settings(queue_name)],

@@ -171,7 +171,7 @@ class AsyncClientMethods:
         self,
         name: str,
         *,
-        dead_queue: str = "",
+        dead_queue: str | None = None,
         partitions: int = 1,
         max_attempts: int | None = None,
         lease_timeout: Duration = 60,
@@ -186,8 +186,8 @@ class AsyncClientMethods:
         """Creates a queue. Returns false, and changes nothing, if it exists. Prefer `put_queue`.
 
         - `dead_queue`: an existing queue, the dead-letter queue, for items that are rejected, expired or out
-          of attempts. Without one they are deleted.
-        - `max_attempts`: default: 10 with a dead-letter queue, otherwise 0, which means no limit.
+          of attempts. With `""` they are deleted. By default, the first of them creates `NAME-dead`.
+        - `max_attempts`: default: 10 with a `dead_queue`, otherwise 0, which means no limit.
         - `lease_timeout`: how long the items of a crashed worker stay leased. Handlers can run longer.
         - `retry_delay`: the back-off after the first failure. It doubles up to `retry_delay_max`.
         - `keep`, `topic`, `strict_order`: as in `put_queue`.
@@ -231,7 +231,7 @@ class AsyncClientMethods:
     ) -> None:
         """Changes the settings that you give, and keeps the others. `create_queue` explains them.
 
-        `dead_queue=""` removes the dead-letter queue. The method reads the queue and then writes it, so it
+        With `dead_queue=""`, dead items are deleted. The method reads the queue and then writes it, so it
         can undo a simultaneous change of `dead_queue` or `max_attempts`.
         """
         settings = write_settings(

@@ -172,7 +172,7 @@ class ClientMethods:
         self,
         name: str,
         *,
-        dead_queue: str = "",
+        dead_queue: str | None = None,
         partitions: int = 1,
         max_attempts: int | None = None,
         lease_timeout: Duration = 60,
@@ -187,8 +187,8 @@ class ClientMethods:
         """Creates a queue. Returns false, and changes nothing, if it exists. Prefer `put_queue`.
 
         - `dead_queue`: an existing queue, the dead-letter queue, for items that are rejected, expired or out
-          of attempts. Without one they are deleted.
-        - `max_attempts`: default: 10 with a dead-letter queue, otherwise 0, which means no limit.
+          of attempts. With `""` they are deleted. By default, the first of them creates `NAME-dead`.
+        - `max_attempts`: default: 10 with a `dead_queue`, otherwise 0, which means no limit.
         - `lease_timeout`: how long the items of a crashed worker stay leased. Handlers can run longer.
         - `retry_delay`: the back-off after the first failure. It doubles up to `retry_delay_max`.
         - `keep`, `topic`, `strict_order`: as in `put_queue`.
@@ -232,7 +232,7 @@ class ClientMethods:
     ) -> None:
         """Changes the settings that you give, and keeps the others. `create_queue` explains them.
 
-        `dead_queue=""` removes the dead-letter queue. The method reads the queue and then writes it, so it
+        With `dead_queue=""`, dead items are deleted. The method reads the queue and then writes it, so it
         can undo a simultaneous change of `dead_queue` or `max_attempts`.
         """
         settings = write_settings(
@@ -345,7 +345,7 @@ class ClientMethods:
         self.call("redrives.stop", {"dead_queue": dead_queue})
 
     def delete_queue(self, name: str, *, force: bool = False) -> None:
-        """Deletes a queue. One that has items needs `force`."""
+        """Deletes a queue. One that has items or schedules, or is a dead-letter queue, needs `force`."""
         self.call("queues.delete", {"queue_name": name, "force": force})
 
     def get_flow(self, queue: str) -> Flow:

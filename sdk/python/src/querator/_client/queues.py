@@ -78,7 +78,7 @@ def write_options(drop_expired: bool | None, tags: Mapping[str, str] | None) -> 
 
 def write_create(name: str, settings: Json) -> Json:
     attempts = 10 if settings.get("dead_queue") else 0
-    defaults = {"max_attempts": attempts, "count_retries": attempts > 0, "retry_factor": 2}
+    defaults = {"max_attempts": attempts, "count_retries": True, "retry_factor": 2}
     return {"queue_name": name, **defaults, **settings}
 
 

@@ -27,15 +27,16 @@ public record QueueDeclaration(QueuesPutRequest request) {
   /// The settings of a new queue, in which a failing item is neither lost nor retried forever.
   public QueueInfo newQueue() {
     String name = request.getQueueName();
-    String byDefault = name.endsWith(DEAD_SUFFIX) ? "" : name + DEAD_SUFFIX;
-    String deadQueue = request.hasDeadQueue() ? request.getDeadQueue() : byDefault;
+    QueueInfo.Builder queue = QueueInfo.newBuilder();
+    if (request.hasDeadQueue() || !name.endsWith(DEAD_SUFFIX)) {
+      queue.setDeadQueue(request.hasDeadQueue() ? request.getDeadQueue() : name + DEAD_SUFFIX);
+    }
     return applyTo(
-        QueueInfo.newBuilder()
-            .setDeadQueue(deadQueue)
+        queue
             .setLeaseTimeout("1m")
             .setExpireTimeout("720h")
             // Without a dead-letter queue, a limit on attempts would delete items.
-            .setMaxAttempts(deadQueue.isEmpty() ? 0 : 10)
+            .setMaxAttempts(queue.getDeadQueue().isEmpty() ? 0 : 10)
             .setCountRetries(true)
             .setRetryDelay("1s")
             .setRetryFactor(2)
@@ -44,15 +45,16 @@ public record QueueDeclaration(QueuesPutRequest request) {
             .build());
   }
 
-  /// The settings with which a missing dead-letter queue is created.
+  /// The settings with which a missing dead-letter queue is created. Its items stay for 100 years.
   public static QueueInfo newDeadQueue(String name, String namespace) {
     QueuesPutRequest dead =
         QueuesPutRequest.newBuilder()
             .setQueueName(name)
             .setNamespace(namespace)
             .setDeadQueue("")
+            .setExpireTimeout("876000h")
             .build();
-    return new QueueDeclaration(dead).newQueue();
+    return new QueueDeclaration(dead).newQueue().toBuilder().clearDeadQueue().build();
   }
 
   /// The update that the call makes to an existing queue. It removes the limit on attempts together

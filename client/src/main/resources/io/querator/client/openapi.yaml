@@ -2047,7 +2047,8 @@ paths:
       summary: Creates a queue.
       description: |
         Once the call has returned 200, the queue can be used on every node. `created_at`, `updated_at` and `partitions` are
-        ignored. Unless you set the retry fields, a failing item is retried at once and without limit, so prefer queues.put.
+        ignored. Unless you set the retry fields, a failing item is retried at once, until it has used `max_attempts`. Without
+        `dead_queue`, the first item that dies creates the dead-letter queue `NAME-dead`.
       x-body-max-bytes: 256000
       x-body-max-text: 250.0KiB
       parameters:
@@ -2059,7 +2060,7 @@ paths:
             schema: {$ref: '#/components/schemas/QueueInfo'}
             examples:
               a-queue:
-                value: {"queue_name": "email-queue", "lease_timeout": "1m", "expire_timeout": "24h", "max_attempts": 10, "requested_partitions": 2, "dead_queue": "", "reference": "mail@example.com"}
+                value: {"queue_name": "email-queue", "lease_timeout": "1m", "expire_timeout": "24h", "max_attempts": 10, "requested_partitions": 2, "reference": "mail@example.com"}
           application/protobuf:
             schema: {$ref: '#/components/schemas/Protobuf'}
             x-protobuf-message: querator.QueueInfo
@@ -2342,11 +2343,11 @@ paths:
     post:
       tags: [queues]
       operationId: queuesDelete
-      summary: Deletes a queue and all its items.
+      summary: Deletes a queue. One that is in use needs `force`.
       description: |
-        Without `force`, the call refuses to delete a queue that has items or is another queue's dead-letter queue, provided
-        that the request has `Accept: application/json;fields=all` or the node is configured to require `force`. It then never
-        deletes an item that arrives at the same time. Calls that are waiting on the queue get 453.
+        Without `force`, the call refuses to delete a queue that has items, schedules or kept events, or is another queue's
+        dead-letter queue. It never deletes an item that arrives at the same time. With `force`, it deletes the queue with everything
+        in it. Calls that are waiting on the queue get 453.
       x-body-max-bytes: 256000
       x-body-max-text: 250.0KiB
       parameters:
@@ -7425,7 +7426,7 @@ components:
           x-protobuf-number: 1
           x-protobuf-type: string
         dead_queue:
-          description: The dead-letter queue, which is created if it does not exist. Defaults to the queue's name followed by `-dead`, or to none if that name already ends in `-dead`. An empty string means none.
+          description: The dead-letter queue, which is created if it does not exist. Defaults to the queue's name followed by `-dead`, or to none if that name already ends in `-dead`. An empty string deletes dead items.
           type: string
           x-protobuf-name: deadQueue
           x-protobuf-number: 4
@@ -7444,7 +7445,7 @@ components:
           x-protobuf-number: 6
           x-protobuf-type: string
         expire_timeout:
-          description: 'How long an item may wait before it is dead-lettered (SQS: retention period). Defaults to 30d.'
+          description: 'How long an item may wait before it is dead-lettered (SQS: retention period). Defaults to 30d, and to 100 years in a dead-letter queue.'
           type: string
           format: go-duration
           x-protobuf-name: expireTimeout
@@ -7601,7 +7602,7 @@ components:
           x-protobuf-number: 3
           x-protobuf-type: google.protobuf.Timestamp
         dead_queue:
-          description: The dead-letter queue. It receives items that have run out of attempts or have expired.
+          description: The dead-letter queue. It receives items that have run out of attempts or have expired. An empty string deletes them instead. If a queue has neither, its first dead item creates the dead-letter queue `NAME-dead`.
           type: string
           x-max-bytes: 500
           x-protobuf-name: deadQueue
@@ -7623,7 +7624,7 @@ components:
           x-protobuf-number: 6
           x-protobuf-type: string
         expire_timeout:
-          description: The retention period. An item that has waited this long moves to the dead-letter queue, or is deleted if the queue has none. Expiry does not end a lease or remove a scheduled item. An item that becomes available after its expiry time can wait for the same period again.
+          description: The retention period. An item that has waited this long moves to the dead-letter queue. Expiry does not end a lease or remove a scheduled item. An item that becomes available after its expiry time can wait for the same period again. A dead-letter queue deletes its expired items. There, 30d counts as 100 years unless you set it with `queues.put` or `queues.update`.
           type: string
           format: go-duration
           x-max-bytes: 15
@@ -7685,7 +7686,7 @@ components:
           x-protobuf-number: 102
           x-protobuf-type: double
         count_retries:
-          description: If true, an item that is retried after `max_attempts` deliveries is dead-lettered, just like an item whose last lease expires.
+          description: If true, an item that is retried after `max_attempts` deliveries is dead-lettered, just like an item whose last lease expires. Defaults to true in `queues.create`.
           type: boolean
           x-protobuf-name: countRetries
           x-protobuf-number: 103
@@ -8623,6 +8624,7 @@ components:
           x-protobuf-number: 1
           x-protobuf-type: string
         force:
+          description: Required if the queue has items, schedules or kept events, or is another queue's dead-letter queue.
           type: boolean
           x-protobuf-name: force
           x-protobuf-number: 2

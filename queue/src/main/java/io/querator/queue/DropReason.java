@@ -1,6 +1,6 @@
 package io.querator.queue;
 
-/// Why an item died. The item goes to the dead-letter queue, or is deleted if its queue has none.
+/// Why an item died. The item goes to the dead-letter queue, unless its queue deletes dead items.
 public enum DropReason {
   /// The item waited longer than the queue's expire timeout.
   EXPIRED,

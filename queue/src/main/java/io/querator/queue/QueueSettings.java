@@ -18,13 +18,16 @@ import java.util.random.RandomGenerator;
 /// @param leaseTimeout how long a lease lasts
 /// @param expireTimeout how long an item may wait before it expires
 /// @param maxAttempts an item dies when it has failed this many attempts; 0 means no limit
-/// @param deadQueue the name of the dead-letter queue, or empty if dead items are deleted
+/// @param deadQueue the name of the dead-letter queue, or empty
 /// @param retries the back-off for retries that do not give a time
 /// @param paused whether leasing is paused, in which case lease requests wait
 /// @param pauses the paused periods, which do not count towards expiry
 /// @param dropsExpired whether expired items are deleted even if there is a dead-letter queue
 /// @param producePaused whether the queue is paused for producers
 /// @param strictOrder see [#keepsInOrder]
+/// @param dropsDead whether dead items are deleted. Otherwise they wait in the partition until
+///   there is a dead-letter queue
+/// @param holdsDeadLetters see [#withFullLifetime]
 public record QueueSettings(
     String queue,
     Duration leaseTimeout,
@@ -40,7 +43,9 @@ public record QueueSettings(
     KeepRule keeping,
     String namespace,
     boolean producePaused,
-    boolean strictOrder) {
+    boolean strictOrder,
+    boolean dropsDead,
+    boolean holdsDeadLetters) {
   /// The back-off factor for a queue that sets a retry delay but no factor.
   private static final double FACTOR = 2;
 
@@ -53,7 +58,8 @@ public record QueueSettings(
     this("", leaseTimeout, expireTimeout, maxAttempts, deadQueue, RetryRule.NONE, false, Flow.NONE);
   }
 
-  /// Creates the settings of a queue that has one partition and has never been paused.
+  /// Creates the settings of a queue that has one partition and has never been paused. Without a
+  /// `deadQueue`, it deletes its dead items.
   public QueueSettings(
       String queue,
       Duration leaseTimeout,
@@ -78,6 +84,8 @@ public record QueueSettings(
         KeepRule.NONE,
         "",
         false,
+        false,
+        deadQueue.isEmpty(),
         false);
   }
 
@@ -114,7 +122,9 @@ public record QueueSettings(
         rule,
         namespace,
         producePaused,
-        strict);
+        strict,
+        dropsDead,
+        holdsDeadLetters);
   }
 
   /// Returns whose memory the queue's items use.
@@ -126,6 +136,14 @@ public record QueueSettings(
   /// group. See ADR 70.
   public boolean keepsInOrder(ItemHead head) {
     return strictOrder && head.hasGroup();
+  }
+
+  /// Returns a row with the expiry time that applies to it. A dead letter gets the whole expire
+  /// timeout, even if it was stored while that timeout was shorter.
+  public ItemHead withFullLifetime(ItemHead head) {
+    return holdsDeadLetters
+        ? head.withExpireAt(Math.max(head.expireAt(), head.createdAt() + expireMicros()))
+        : head;
   }
 
   /// Returns how long an item waits that would have died, in microseconds. The delay is short, so

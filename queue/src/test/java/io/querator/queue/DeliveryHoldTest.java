@@ -61,6 +61,8 @@ final class DeliveryHoldTest {
                 KeepRule.NONE,
                 "",
                 false,
+                false,
+                true,
                 false)));
   }
 

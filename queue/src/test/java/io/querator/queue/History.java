@@ -269,6 +269,8 @@ final class History {
         KeepRule.NONE,
         "",
         false,
+        false,
+        deadQueue.isEmpty(),
         false);
   }
 

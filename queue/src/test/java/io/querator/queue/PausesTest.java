@@ -52,6 +52,8 @@ class PausesTest {
         KeepRule.NONE,
         "",
         false,
+        false,
+        false,
         false);
   }
 

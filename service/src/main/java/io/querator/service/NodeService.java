@@ -292,9 +292,7 @@ public final class NodeService implements AutoCloseable {
   private QueueDefinitions createDefinitions(Setup setup, StoredPartitions stored) {
     Catalogue catalogue = setup.catalogue();
     ServiceSettings settings = setup.settings();
-    DeletionGuard guard =
-        new DeletionGuard(
-            catalogue, follower, queueSeals, peers, router);
+    DeletionGuard guard = new DeletionGuard(catalogue, follower, queueSeals, peers, router);
     return new QueueDefinitions(
         catalogue,
         storages,

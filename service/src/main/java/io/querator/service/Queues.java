@@ -3,7 +3,9 @@ package io.querator.service;
 import static java.util.Objects.requireNonNull;
 
 import io.querator.service.catalog.DamagedDefinitions;
+import io.querator.storage.catalog.DeadLetterRule;
 import io.querator.storage.catalog.PartitionRecord;
+import io.querator.storage.catalog.QueueDefinition;
 import io.querator.storage.catalog.QueueRecord;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
@@ -102,6 +104,16 @@ public final class Queues {
   /// Returns the queues that use `name` as their dead-letter queue.
   public List<ServedQueue> withDeadQueue(String name) {
     return List.copyOf(byDeadQueue.getOrDefault(name, Map.of()).values());
+  }
+
+  /// Whether a queue is a dead-letter queue: another queue uses it as one, or its name says so.
+  public boolean isDeadQueue(String name) {
+    return name.endsWith(DeadLetterRule.SUFFIX) || byDeadQueue.containsKey(name);
+  }
+
+  /// Returns the settings that apply if the queue `name` has this stored definition.
+  public QueueDefinition effective(String name, QueueDefinition stored) {
+    return isDeadQueue(name) ? stored.asDeadQueue() : stored;
   }
 
   /// Returns the name of the first queue that uses `name` as its dead-letter queue, or an empty

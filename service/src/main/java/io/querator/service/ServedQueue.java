@@ -41,6 +41,7 @@ import io.querator.service.stats.WorkHistories;
 import io.querator.storage.Micros;
 import io.querator.storage.Parallel;
 import io.querator.storage.PartitionKey;
+import io.querator.storage.catalog.DeadLetterRule;
 import io.querator.storage.catalog.PartitionRecord;
 import io.querator.storage.catalog.QueueDefinition;
 import io.querator.storage.catalog.QueueRecord;
@@ -69,6 +70,7 @@ import org.jspecify.annotations.Nullable;
 /// methods, but only the [ServiceThread] changes the definition and the set of slots. A queue that
 /// is deleted and created again gets a new instance.
 public final class ServedQueue {
+  private final Queues queues;
   private final NodeClock clock;
   private final LeaseCalls leases;
   private final ProduceCalls produces;
@@ -125,7 +127,13 @@ public final class ServedQueue {
   /// @param waitersMax how many lease requests may wait on this node
   /// @param keyedAt the latest time at which the partitions may have received an idempotency key
   public ServedQueue(
-      QueueRecord record, NodeClock clock, OtherNodes otherNodes, int waitersMax, Instant keyedAt) {
+      Queues queues,
+      QueueRecord record,
+      NodeClock clock,
+      OtherNodes otherNodes,
+      int waitersMax,
+      Instant keyedAt) {
+    this.queues = queues;
     this.clock = clock;
     List<PartitionSlot> slots =
         record.partitions().stream()
@@ -156,8 +164,10 @@ public final class ServedQueue {
     leases.room().changed();
   }
 
-  private static QueueSettings settingsOf(QueueRecord record) {
-    QueueDefinition definition = record.definition();
+  private QueueSettings settingsOf(QueueRecord record) {
+    QueueDefinition definition = queues.effective(record.name(), record.definition());
+    boolean isDeadQueue = queues.isDeadQueue(record.name());
+    boolean dropExpired = definition.options().dropExpired();
     return new QueueSettings(
         record.name(),
         definition.leaseTimeout(),
@@ -171,11 +181,15 @@ public final class ServedQueue {
         new LimitScope(
             Micros.of(record.updatedAt()),
             definition.flow().limit().limits() && record.partitions().size() > 1),
-        definition.options().dropExpired(),
+        dropExpired || (isDeadQueue && definition.deadQueue().isEmpty()),
         definition.keeping(),
         record.namespace(),
         definition.pause().produce(),
-        definition.options().strictOrder());
+        definition.options().strictOrder(),
+        definition.dropsDead(),
+        // Dead letters also stay after the last queue that sent them has been deleted.
+        !dropExpired
+            && (isDeadQueue || definition.expireTimeout().equals(DeadLetterRule.NO_EXPIRY)));
   }
 
   public String name() {

@@ -21,6 +21,7 @@ import io.querator.service.routing.Placed;
 import io.querator.service.stats.ClockWatch;
 import io.querator.storage.Micros;
 import io.querator.storage.catalog.Catalogue;
+import io.querator.storage.catalog.DeadLetterRule;
 import io.querator.storage.catalog.QueueDefinition;
 import io.querator.storage.catalog.QueueDefinition.Pause;
 import io.querator.storage.catalog.QueueDefinition.RetryRule;
@@ -41,9 +42,12 @@ import org.jspecify.annotations.Nullable;
 
 /// A service on storages in memory, with calls that tests make again and again.
 public final class TestService implements AutoCloseable {
+  public static final DeadLetterRule DROP_DEAD = new DeadLetterRule(true, false, false);
+
   public static final QueueDefinition DEFINITION =
       new QueueDefinition(
-          "", "", Duration.ofMinutes(1), Duration.ofHours(1), 0, 1, RetryRule.NONE, Pause.NONE);
+              "", "", Duration.ofMinutes(1), Duration.ofHours(1), 0, 1, RetryRule.NONE, Pause.NONE)
+          .withDeadQueue("", DROP_DEAD);
 
   public final NodeService node;
 
@@ -118,14 +122,15 @@ public final class TestService implements AutoCloseable {
 
   public static QueueDefinition with(QueueDefinition base, String deadQueue, int partitions) {
     return new QueueDefinition(
-        deadQueue,
-        base.reference(),
-        base.leaseTimeout(),
-        base.expireTimeout(),
-        base.maxAttempts(),
-        partitions,
-        base.retries(),
-        base.pause());
+            deadQueue,
+            base.reference(),
+            base.leaseTimeout(),
+            base.expireTimeout(),
+            base.maxAttempts(),
+            partitions,
+            base.retries(),
+            base.pause())
+        .withDeadQueue(deadQueue, DROP_DEAD);
   }
 
   public DefinitionResult create(String name, QueueDefinition definition) {

@@ -10,6 +10,7 @@ import io.querator.api.item.SearchItemsHandler;
 import io.querator.api.outbox.OutboxReports;
 import io.querator.api.part.PartsHandler;
 import io.querator.api.push.LocalPush;
+import io.querator.api.queue.AutomaticDeadQueues;
 import io.querator.api.route.Routes;
 import io.querator.api.schedule.ScheduleHandlers;
 import io.querator.client.Call;
@@ -31,6 +32,7 @@ public final class DiagnoseCalls {
       CallHandlers.Builder calls,
       NodeService service,
       Routes routes,
+      AutomaticDeadQueues deadQueues,
       ScheduleHandlers schedules,
       OutboxReports outboxes,
       LocalPush push,
@@ -59,6 +61,7 @@ public final class DiagnoseCalls {
             pushes,
             new HoldReasons(service, routes, new ShownSchedules(schedules)),
             new MemoryReasons(service.member().node(), routes, pools),
+            new DeadItemReasons(deadQueues),
             new WorkerReasons(
                 summaries,
                 new SearchItemsHandler(

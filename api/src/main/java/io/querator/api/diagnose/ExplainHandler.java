@@ -55,6 +55,7 @@ public record ExplainHandler(
     PushReports pushes,
     HoldReasons holds,
     MemoryReasons memory,
+    DeadItemReasons deadItems,
     WorkerReasons workers,
     JobRecordsReader records,
     GiveBackReports giveBacks)
@@ -99,8 +100,9 @@ public record ExplainHandler(
                 .withResting(resting)
                 .withGiveBacks(Map.of(queue.name(), GiveBackReports.Summary.of(givenBack))),
             answer);
-    answer.setInfo(QueueInfos.of(queue.record(), context.access()));
-    new StallReasons(queue.record(), condition, tables).write(answer);
+    answer.setInfo(QueueInfos.of(queue, context.access()));
+    new StallReasons(queue.record(), condition, tables)
+        .write(answer, deadItems.of(queue.record(), condition.stats()).orElse(null));
     if (!lineup.equals(Lineups.NONE)) {
       answer.setLineup(lineup);
     }
@@ -180,7 +182,7 @@ public record ExplainHandler(
     }
     ServedQueue queue = queues.find(request.getQueueName());
     QueueExplainResponse.Builder answer =
-        found.toBuilder().setInfo(QueueInfos.of(queue.record(), context.access()));
+        found.toBuilder().setInfo(QueueInfos.of(queue, context.access()));
     if (code.equals(ItemReason.WAITING)) {
       answer.addAllReasons(blocking(request, context, found.getReasonsCount() == 1));
       workers.writeIfStuck(answer, queue, condition(queue), context);

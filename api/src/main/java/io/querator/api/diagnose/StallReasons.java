@@ -12,16 +12,21 @@ import java.util.EnumSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import org.jspecify.annotations.Nullable;
 
 /// Puts background work that makes no progress at the top of a queue's explanation.
 record StallReasons(QueueRecord queue, QueueCondition condition, List<Outbox> outboxes) {
   private static final long STALLED_SECONDS = PendingWork.STALLED_AFTER.toSeconds();
 
   /// Must be called after the figures have been written.
-  void write(QueueExplainResponse.Builder answer) {
+  ///
+  /// @param deadItems see [DeadItemReasons], or null
+  void write(QueueExplainResponse.Builder answer, @Nullable QueueReason deadItems) {
     List<QueueReason> stalls = new ArrayList<>();
     PendingWork pending = condition.stats().pending();
-    if (pending.isStalled(condition.now())) {
+    if (deadItems != null) {
+      stalls.add(deadItems);
+    } else if (pending.isStalled(condition.now())) {
       stalls.add(ofPending(condition));
     }
     outboxes.forEach(outbox -> of(outbox).ifPresent(stalls::add));

@@ -16,11 +16,13 @@ import io.querator.client.message.Reply;
 import io.querator.service.NodeService;
 import io.querator.service.catalog.DefinitionResult;
 import io.querator.service.catalog.QueueDefinitions;
+import io.querator.storage.catalog.DeadLetterRule;
 import io.querator.storage.catalog.QueueDefinition;
 import io.querator.storage.catalog.QueueDefinition.Flow;
 import io.querator.storage.catalog.QueueDefinition.Pause;
 import io.querator.storage.catalog.QueueDefinition.RetryRule;
 import io.querator.storage.catalog.QueueOptions;
+import java.time.Duration;
 
 /// Handles `queues.create`.
 public record CreateQueueHandler(
@@ -30,6 +32,8 @@ public record CreateQueueHandler(
     Quotas quotas,
     Deadlines deadlines)
     implements CallHandler<QueueInfo, Reply> {
+  private static final RetryRule RETRIES = new RetryRule(Duration.ZERO, Duration.ZERO, 0, true);
+
   @Override
   public Reply handle(QueueInfo info, RequestContext context) {
     String name = info.getQueueName();
@@ -61,6 +65,12 @@ public record CreateQueueHandler(
   /// definition.
   QueueDefinition definition(QueueInfo info, CallAccess access) {
     checkInherits(info.getQueueName(), access);
+    return definition(info);
+  }
+
+  /// As [#definition(QueueInfo, CallAccess)], for a queue that no caller has asked for.
+  QueueDefinition definition(QueueInfo info) {
+    boolean dropDead = info.hasDeadQueue() && info.getDeadQueue().isEmpty();
     QueueChecks.Timeouts timeouts = QueueChecks.Timeouts.of(info);
     QueueDefinition definition =
         new QueueDefinition(
@@ -70,11 +80,12 @@ public record CreateQueueHandler(
                 timeouts.expire(),
                 info.getMaxAttempts(),
                 info.getRequestedPartitions(),
-                RetryRules.of(info, RetryRule.NONE),
+                RetryRules.of(info, RETRIES),
                 Pause.NONE,
                 null,
                 FlowFields.flow(info, Flow.NONE))
-            .withOptions(OptionFields.of(info, QueueOptions.NONE));
+            .withOptions(OptionFields.of(info, QueueOptions.NONE))
+            .withDeadQueue(info.getDeadQueue(), new DeadLetterRule(dropDead, false, false));
     checks.definition(definition);
     return KeepFields.created(info, definition);
   }

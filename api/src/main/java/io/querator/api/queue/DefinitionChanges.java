@@ -12,8 +12,10 @@ import io.querator.api.push.PushDefinitions;
 import io.querator.client.QueueDeclaration;
 import io.querator.client.RefusalCode;
 import io.querator.client.message.QueueInfo;
+import io.querator.cluster.Release;
 import io.querator.service.NodeService;
 import io.querator.service.catalog.DefinitionResult;
+import io.querator.storage.catalog.DeadLetterRule;
 import io.querator.storage.catalog.QueueDefinition;
 import io.querator.storage.catalog.QueueDefinition.Flow;
 import io.querator.storage.catalog.QueueRecord;
@@ -70,7 +72,28 @@ record DefinitionChanges(NodeService service, QueueChecks checks, Deadlines dead
     boolean missing =
         checks.isDeadQueueMissing(
             named, stored.namespace(), stored.definition().deadQueue(), access, lookup);
-    return new Change(applied(before, request), missing);
+    QueueDefinition current = service.queues().effective(stored.name(), before);
+    QueueDefinition after = applied(current, request);
+    after = after.withDeadQueue(after.deadQueue(), choices(current, request, after));
+    return new Change(service.queues().effective(stored.name(), after), missing);
+  }
+
+  /// A request that repeats what `queues.info` has shown makes no new choice.
+  private DeadLetterRule choices(QueueDefinition before, QueueInfo request, QueueDefinition after) {
+    DeadLetterRule rule = before.deadLetters();
+    boolean asksToDrop = request.hasDeadQueue() && !before.dropsDead();
+    boolean keepsDefaultName =
+        after.deadQueue().equals(request.getQueueName() + DeadLetterRule.SUFFIX);
+    // Previous release: its nodes show the default timeout of a dead-letter queue as if it were
+    // set.
+    boolean setsExpiry =
+        !after.expireTimeout().equals(before.expireTimeout())
+            && service.clusterSupports(Release.V0_9);
+    return new DeadLetterRule(
+        after.deadQueue().isEmpty() && (rule.dropDead() || asksToDrop),
+        keepsDefaultName && rule.automaticDeadQueue(),
+        after.expireTimeout().equals(DeadLetterRule.DEFAULT_EXPIRY)
+            && (rule.expiryChosen() || setsExpiry));
   }
 
   /// Changes a copy of `before`, so a component that is not named here keeps its value.

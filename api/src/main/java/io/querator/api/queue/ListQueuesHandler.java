@@ -26,7 +26,7 @@ public record ListQueuesHandler(QueueLookup queues)
     queues
         .queues()
         .list(namespace, pivot, access::isFor, limit)
-        .forEach(queue -> answer.addItems(QueueInfos.of(queue.record(), access)));
+        .forEach(queue -> answer.addItems(QueueInfos.of(queue, access)));
     return answer.build();
   }
 

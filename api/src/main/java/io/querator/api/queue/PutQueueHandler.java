@@ -16,6 +16,7 @@ import io.querator.client.message.QueuesPutRequest;
 import io.querator.client.message.QueuesPutResponse;
 import io.querator.service.NodeService;
 import io.querator.service.catalog.DefinitionResult;
+import io.querator.storage.catalog.DeadLetterRule;
 import io.querator.storage.catalog.QueueDefinition;
 import io.querator.storage.catalog.QueueRecord;
 import java.util.List;
@@ -77,7 +78,7 @@ final class PutQueueHandler implements CallHandler<QueuesPutRequest, QueuesPutRe
       String namespace = checkNew(request, draft.find(fresh.getDeadQueue()), access);
       DefinitionChanges.checkUnchanged(fresh, null);
       boolean missing = checks.isDeadQueueMissing(fresh, namespace, "", access, draft::find);
-      Change change = new Change(creates.definition(fresh, access), missing);
+      Change change = new Change(newDefinition(request, fresh, access), missing);
       return plan(name, namespace, change, draft, access);
     }
     access.check(stored.namespace(), name);
@@ -102,7 +103,9 @@ final class PutQueueHandler implements CallHandler<QueuesPutRequest, QueuesPutRe
     PlannedChange planned =
         before == null
             ? Changes.CREATED
-            : Changes.updated(QueueInfos.of(before), QueueInfos.of(after));
+            : Changes.updated(
+                QueueInfos.of(before.with(service.queues().effective(name, before.definition()))),
+                QueueInfos.of(after));
     List<String> risks =
         before == null
             ? List.of()
@@ -138,7 +141,7 @@ final class PutQueueHandler implements CallHandler<QueuesPutRequest, QueuesPutRe
         checkNew(request, byDefault ? checks.known(queue.getDeadQueue()) : null, access);
     DefinitionChanges.checkUnchanged(queue, null);
     boolean missing = checks.isDeadQueueMissing(queue, namespace, "", access, checks::known);
-    QueueDefinition definition = creates.definition(queue, access);
+    QueueDefinition definition = newDefinition(request, queue, access);
     creates.quotas().checkQueues(namespace, missing ? 2 : 1);
     boolean createdDeadQueue = missing && createDeadQueue(queue.getDeadQueue(), namespace, access);
     DefinitionResult result = creates.create(name, namespace, definition);
@@ -150,6 +153,18 @@ final class PutQueueHandler implements CallHandler<QueuesPutRequest, QueuesPutRe
     }
     Refusals.changed(name, result, "");
     return true;
+  }
+
+  /// Unlike `queues.create`, this call does not require an expire timeout, so giving one is a
+  /// choice.
+  private QueueDefinition newDefinition(
+      QueuesPutRequest request, QueueInfo queue, CallAccess access) {
+    QueueDefinition definition = creates.definition(queue, access);
+    boolean expiryChosen =
+        request.hasExpireTimeout()
+            && definition.expireTimeout().equals(DeadLetterRule.DEFAULT_EXPIRY);
+    return definition.withDeadQueue(
+        definition.deadQueue(), new DeadLetterRule(definition.dropsDead(), false, expiryChosen));
   }
 
   /// Checks the name and the namespace of a new queue, and returns the namespace.
@@ -217,13 +232,27 @@ final class PutQueueHandler implements CallHandler<QueuesPutRequest, QueuesPutRe
       QueueDeclaration declaration,
       CallAccess access,
       Function<String, @Nullable QueueRecord> lookup) {
-    QueueDefinition before = stored.definition();
+    String name = stored.name();
+    QueueDefinition before = service.queues().effective(name, stored.definition());
     Change change = changes.check(stored, before, declaration.changes(), access, lookup);
-    if (change.definition().equals(before) && !change.lacksDeadQueue()) {
+    boolean isUnchanged =
+        access.may(Permission.QUEUE_UPDATE, stored.namespace(), name)
+            ? change.definition().equals(before)
+            : withoutChoices(name, change.definition()).equals(withoutChoices(name, before));
+    if (isUnchanged && !change.lacksDeadQueue()) {
       return Optional.empty();
     }
-    access.check(Permission.QUEUE_UPDATE, stored.namespace(), stored.name());
+    access.check(Permission.QUEUE_UPDATE, stored.namespace(), name);
     return Optional.of(change);
+  }
+
+  /// A stored queue may lack the [DeadLetterRule] of the request that created it. A worker that
+  /// repeats this request at each start must not be refused, even if it may not change the queue.
+  private QueueDefinition withoutChoices(String name, QueueDefinition definition) {
+    String deadQueue = definition.deadLetters().automaticDeadQueue() ? "" : definition.deadQueue();
+    return service
+        .queues()
+        .effective(name, definition.withDeadQueue(deadQueue, DeadLetterRule.NONE));
   }
 
   private long deadline() {

@@ -44,6 +44,9 @@ public final class QueueCalls {
     SubscriptionHandlers subscriptions =
         new SubscriptionHandlers(service, queues, deadlines, routes);
 
+    AutomaticDeadQueues deadQueues = new AutomaticDeadQueues(service, quotas);
+
+    service.transfers().provideDeadQueuesBy(queue -> deadQueues.provide(queue, create));
     subscriptions.register(calls);
     plans.on(Call.QUEUES_PUT, put::plan).on(Call.SUBSCRIPTIONS_PUT, subscriptions::plan);
     calls

@@ -11,7 +11,6 @@ public record QueueInfoHandler(QueueLookup queues)
     implements CallHandler<QueuesInfoRequest, QueueInfo> {
   @Override
   public QueueInfo handle(QueuesInfoRequest request, RequestContext context) {
-    return QueueInfos.of(
-        queues.find(request.getQueueName(), context.access()).record(), context.access());
+    return QueueInfos.of(queues.find(request.getQueueName(), context.access()), context.access());
   }
 }

@@ -10,6 +10,7 @@ import io.querator.client.GoDuration;
 import io.querator.client.message.PartitionInfo;
 import io.querator.client.message.QueueInfo;
 import io.querator.client.message.QueuePaused;
+import io.querator.service.ServedQueue;
 import io.querator.storage.catalog.PartitionRecord;
 import io.querator.storage.catalog.QueueDefinition;
 import io.querator.storage.catalog.QueueDefinition.Pause;
@@ -21,8 +22,13 @@ public final class QueueInfos {
 
   /// Converts a definition for a response, which shows the paths of push URLs only to a caller who
   /// may change them.
-  public static QueueInfo of(QueueRecord record, CallAccess access) {
-    QueueInfo info = of(record);
+  public static QueueInfo of(ServedQueue queue, CallAccess access) {
+    ServedQueue.View view = queue.view();
+    QueueRecord record = view.record();
+    QueueInfo info =
+        of(record).toBuilder()
+            .setExpireTimeout(GoDuration.format(view.settings().expireTimeout()))
+            .build();
     return !info.hasPush() || PushHandlers.mayPut(access, record.namespace(), record.name())
         ? info
         : info.toBuilder().setPush(PushDefinitions.withoutPaths(info.getPush())).build();
@@ -39,7 +45,7 @@ public final class QueueInfos {
             .setExpireTimeout(GoDuration.format(definition.expireTimeout()))
             .setRequestedPartitions(definition.partitions())
             .setNamespace(record.namespace());
-    if (!definition.deadQueue().isEmpty()) {
+    if (!definition.deadQueue().isEmpty() || definition.dropsDead()) {
       info.setDeadQueue(definition.deadQueue());
     }
     if (!definition.reference().isEmpty()) {

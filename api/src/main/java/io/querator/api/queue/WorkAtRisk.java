@@ -8,6 +8,7 @@ import io.querator.service.ServedQueue;
 import io.querator.service.stats.PartitionReport;
 import io.querator.service.stats.QueueStats;
 import io.querator.storage.Micros;
+import io.querator.storage.catalog.DeadLetterRule;
 import io.querator.storage.catalog.FlowLimit;
 import io.querator.storage.catalog.QueueDefinition;
 import java.time.Duration;
@@ -37,13 +38,17 @@ record WorkAtRisk(NodeService service) {
         warnings.add(lostProgress(name, after.deadQueue(), keep));
       }
     }
-    if (!before.deadQueue().isEmpty()
-        && after.deadQueue().isEmpty()
+    if (!before.dropsDead()
+        && after.dropsDead()
         && service.stats().ofOwners(queue).partitions().stream()
             .anyMatch(WorkAtRisk::mayHaveDeadItems)) {
       warnings.add(
-          "Dead items of '%s' may still be waiting for their transfer to '%s'. Without a dead_queue, they are deleted."
-              .formatted(name, before.deadQueue()));
+          "Dead items of '%s' may still be waiting for their transfer to '%s'. With an empty dead_queue, they are deleted."
+              .formatted(
+                  name,
+                  before.deadQueue().isEmpty()
+                      ? name + DeadLetterRule.SUFFIX
+                      : before.deadQueue()));
     }
     if (queue.partitions().size() > 1
         && isStricter(after.flow().limit(), before.flow().limit())

@@ -101,12 +101,17 @@ public final class Quotas implements AutoCloseable {
 
   /// @throws ReplyException if the namespace may not have `count` more queues
   public void checkQueues(String namespace, int count) {
-    NamespaceQuota quota = of(namespace);
-    if (quota != null && !quota.takesQueues(count)) {
+    if (!takesQueues(namespace, count)) {
       throw new ReplyException(
           ReplyCode.BAD_REQUEST,
           "invalid queue; namespace '" + namespace + "' has too many queues");
     }
+  }
+
+  /// Returns whether the namespace may have `count` more queues.
+  public boolean takesQueues(String namespace, int count) {
+    NamespaceQuota quota = of(namespace);
+    return quota == null || quota.takesQueues(count);
   }
 
   /// Returns whether the namespace's quota allows one more item, without counting that item.

@@ -19,6 +19,7 @@ import io.querator.api.outbox.OutboxReports;
 import io.querator.api.plan.PlanHandler;
 import io.querator.api.push.LocalPush;
 import io.querator.api.push.PushHandlers;
+import io.querator.api.queue.AutomaticDeadQueues;
 import io.querator.api.queue.QueueCalls;
 import io.querator.api.quota.Quotas;
 import io.querator.api.route.Forwarding;
@@ -62,7 +63,16 @@ public final class Wiring {
     CheckpointCalls.register(calls, service, routes, giveBacks, afterOutbox);
     calls.on(Call.QUEUE_CANCEL, new CancelHandler(service, afterOutbox));
     DeadLetterCalls.register(calls, service, routes);
-    DiagnoseCalls.register(calls, service, routes, schedules, reports, push, pools, giveBacks);
+    DiagnoseCalls.register(
+        calls,
+        service,
+        routes,
+        new AutomaticDeadQueues(service, quotas),
+        schedules,
+        reports,
+        push,
+        pools,
+        giveBacks);
     AdminCalls.register(calls, service, access);
     schedules.register(calls, plans);
     reports.register(calls);

@@ -22,7 +22,12 @@ public final class SetUp {
   /// @throws QueratorException if the call fails, or if the queue existed before it
   public static void createQueue(QueratorClient client, QueueInfo queue) {
     try {
-      client.createQueue(queue);
+      // The rules expect no queue and no death that a workload has not asked for.
+      client.createQueue(
+          queue.toBuilder()
+              .setDeadQueue(queue.getDeadQueue())
+              .setCountRetries(queue.getCountRetries())
+              .build());
     } catch (QueratorException e) {
       if (!e.is(RefusalCode.QUEUE_EXISTS) || e.outcome() != Outcome.UNKNOWN) {
         throw e;

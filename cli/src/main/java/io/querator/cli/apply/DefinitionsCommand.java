@@ -144,7 +144,6 @@ public final class DefinitionsCommand extends NodeCommand {
   private static QueuesPutRequest settings(QueueInfo queue) {
     QueuesPutRequest.Builder put =
         QueuesPutRequest.newBuilder()
-            .setDeadQueue("")
             .setMaxAttempts(0)
             .setRetryDelay("0s")
             .setRetryDelayMax("0s")

@@ -136,12 +136,9 @@ public final class QueuesCommand extends NodeCommand {
   private void created(QueuesPutRequest request) {
     String name = request.getQueueName();
     String dead = new QueueDeclaration(request).newQueue().getDeadQueue();
-    changed(
-        name,
-        "created "
-            + name
-            + "; its dead items "
-            + (dead.isEmpty() ? "are deleted" : "go to " + dead));
+    String fate = dead.isEmpty() ? "are deleted" : "go to " + dead;
+    boolean isDeadQueue = dead.isEmpty() && !request.hasDeadQueue();
+    changed(name, "created " + name + (isDeadQueue ? "" : "; its dead items " + fate));
   }
 
   @Command(description = "change the given settings and keep the others")

@@ -202,7 +202,9 @@ final class FakeCalls implements LocalCalls {
           "invalid queue; '" + info.getQueueName() + "' already exists",
           Map.of(RefusalCode.DETAIL, RefusalCode.QUEUE_EXISTS.text()));
     }
-    return declare(info, info.getFailureHandlersList());
+    QueueInfo counted =
+        info.hasCountRetries() ? info : info.toBuilder().setCountRetries(true).build();
+    return declare(counted, info.getFailureHandlersList());
   }
 
   private Reply updateQueue(QueueInfo changes) {

@@ -288,6 +288,9 @@ final class FakeJobs {
       job.outcome = reason;
     }
     queue(job.queue).open.remove(job.item);
+    if (state == State.DEAD) {
+      queue(job.queue).provideDeadQueue();
+    }
     if (fails) {
       queue(job.queue).addHandlerJob(job);
     }

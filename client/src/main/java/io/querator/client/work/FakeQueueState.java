@@ -6,6 +6,7 @@ import com.google.protobuf.Timestamp;
 import io.querator.client.GoDuration;
 import io.querator.client.Limits;
 import io.querator.client.QueratorException;
+import io.querator.client.QueueDeclaration;
 import io.querator.client.RefusalCode;
 import io.querator.client.message.FailureHandler;
 import io.querator.client.message.QueueInfo;
@@ -26,6 +27,7 @@ import org.jspecify.annotations.Nullable;
 /// The settings and contents of one queue of a fake. Guarded by the lock of its [FakeJobs].
 final class FakeQueueState {
   private static final Duration EXPIRE_TIMEOUT_DEFAULT = Duration.ofDays(30);
+  private static final String DEAD_SUFFIX = "-dead";
   private static final Duration SPARED_DELAY_MAX = Duration.ofMinutes(1);
 
   final String name;
@@ -109,6 +111,18 @@ final class FakeQueueState {
   void hold(String time) {
     if (!time.isEmpty()) {
       heldUntil = Collections.max(List.of(heldUntil, jobs.after(time)));
+    }
+  }
+
+  /// As a node does for the first item that dies in a queue without a `dead_queue`.
+  void provideDeadQueue() {
+    if (settings == null || settings.hasDeadQueue() || name.endsWith(DEAD_SUFFIX)) {
+      return;
+    }
+    String dead = name + DEAD_SUFFIX;
+    settings = settings.toBuilder().setDeadQueue(dead).build();
+    if (!jobs.queues.containsKey(dead)) {
+      jobs.create(dead).settings = QueueDeclaration.newDeadQueue(dead, settings.getNamespace());
     }
   }
 

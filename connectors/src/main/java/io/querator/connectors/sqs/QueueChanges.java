@@ -25,6 +25,7 @@ final class QueueChanges {
         QueueInfo.newBuilder()
             .setQueueName(name)
             .setRequestedPartitions(1)
+            .setDeadQueue("")
             .setCountRetries(true)
             .setDropExpired(true);
     if (SqsQueue.isFifo(name)) {

@@ -1,8 +1,8 @@
 package io.querator.connectors.sqs;
 
-import io.querator.api.queue.QueueInfos;
 import io.querator.client.GoDuration;
 import io.querator.client.message.QueueInfo;
+import io.querator.client.message.StringMap;
 import io.querator.storage.catalog.QueueRecord;
 import java.time.Duration;
 import java.util.Map;
@@ -58,7 +58,9 @@ record SqsQueue(QueueRecord record) {
 
   /// The queue's native settings, as the start of an update.
   QueueInfo.Builder info() {
-    return QueueInfos.of(record).toBuilder();
+    return QueueInfo.newBuilder()
+        .setQueueName(record.name())
+        .setSqs(StringMap.newBuilder().putAllEntries(settings()));
   }
 
   /// The value of a numeric attribute that is stored in the `sqs` settings.

@@ -30,7 +30,7 @@ const limits = (values, defaults) => html`
   ${field('lease_timeout', 'Lease', text(values, 'lease_timeout', { required: !defaults, placeholder: defaults?.lease_timeout }), 'how long a consumer has for an item (visibility timeout), such as 30s, 5m, 1h')}
   ${field('expire_timeout', 'Expires', text(values, 'expire_timeout', { required: !defaults, placeholder: defaults?.expire_timeout }), 'how long an item may wait in total (retention)')}
   ${field('max_attempts', 'Attempts', text(values, 'max_attempts', { placeholder: defaults?.max_attempts }), 'before the item is dead-lettered; 0 for no limit')}
-  ${field('dead_queue', 'Dead-letter queue', text(values, 'dead_queue', { placeholder: defaults?.dead_queue }), 'receives failed and expired items, which are otherwise deleted')}
+  ${field('dead_queue', 'Dead-letter queue', text(values, 'dead_queue', { placeholder: defaults?.dead_queue }), defaults ? 'receives failed and expired items' : 'receives failed and expired items; if you remove it, they are deleted')}
   ${field('retry_delay', 'Retry after', text(values, 'retry_delay', { placeholder: defaults?.retry_delay }), 'the longest back-off after the first failure')}
   ${field('retry_factor', 'Factor', text(values, 'retry_factor', { placeholder: defaults?.retry_factor }), 'how much the back-off grows with each failure')}
   ${field('retry_delay_max', 'At most', text(values, 'retry_delay_max', { placeholder: defaults?.retry_delay_max }))}
@@ -82,7 +82,7 @@ export function newQueue() {
       ${field('namespace', 'Namespace', text(values, 'namespace', { placeholder: 'none' }), 'the namespace that the queue belongs to')}
       ${field('requested_partitions', 'Partitions', text(values, 'requested_partitions', { placeholder: '1' }), 'one keeps all items in order; more increase throughput')}
       ${limits(values, defaults())}
-      ${tick(without, 'dead', 'No dead-letter queue')}
+      ${tick(without, 'dead', 'No dead-letter queue: delete dead items')}
       ${strictOrder(order)}`,
     button: () => 'Create',
     request: () => ['queues.put', request()],
@@ -123,6 +123,7 @@ export function settings(info) {
     retry_delay_max: '0s',
     ...(stored.keep && { keep: '0s' }),
     ...(order.strict !== Boolean(info.strict_order) && { strict_order: order.strict }),
+    ...(edited().dead_queue === '' && { dead_queue: '' }),
     ...given({ ...settingValues(stored), ...edited() }, 'requested_partitions', 'max_attempts', 'retry_factor'),
   });
   ask({

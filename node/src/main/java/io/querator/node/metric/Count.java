@@ -23,7 +23,7 @@ enum Count {
       PartitionStats::dead),
   DROPPED(
       "queue_items_dropped",
-      "Items that were deleted because the queue has no dead-letter queue.",
+      "Items that were deleted instead of being dead-lettered.",
       PartitionStats::dropped),
   CANCELLED(
       "queue_items_cancelled",

@@ -3,6 +3,7 @@ package io.querator.node.api;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.querator.node.api.TestNode.Answer;
+import io.querator.storage.catalog.DeadLetterRule;
 import java.util.List;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
@@ -55,6 +56,25 @@ class PutQueueAccessTest {
         .isEqualTo("unchanged");
     assertThat(with(key, PUT, queue.formatted(4)).detail("permission")).isEqualTo("queue.update");
     assertThat(namespaceOf("orders-dead")).isEqualTo("shop");
+  }
+
+  @Test
+  void aWorkerMayRepeatAChoiceThatItsStoredQueueLacks() {
+    String key = key("{'namespace_scope':'shop','permissions':['queue.create']}");
+    String queue = "{'queue_name':'plain','namespace':'shop','dead_queue':''}";
+    with(key, PUT, queue);
+    DeadLetterRule automatic = new DeadLetterRule(false, true, false);
+    admin(PUT, "{'queue_name':'plain-dead','namespace':'shop'}");
+
+    for (String deadQueue : List.of("", "plain-dead")) {
+      DeadLetterRule rule = deadQueue.isEmpty() ? DeadLetterRule.NONE : automatic;
+      var _ =
+          node.service()
+              .definitions()
+              .update("plain", stored -> stored.withDeadQueue(deadQueue, rule), Long.MAX_VALUE / 2);
+
+      assertThat(with(key, PUT, queue).body().path("result").asText()).isEqualTo("unchanged");
+    }
   }
 
   @Test

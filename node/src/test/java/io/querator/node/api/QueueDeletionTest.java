@@ -17,7 +17,9 @@ class QueueDeletionTest {
     node.produce(queue, "a");
     QueuesDeleteRequest request = QueuesDeleteRequest.newBuilder().setQueueName(queue).build();
 
-    assertThat(node.postProtobuf("/v1/queues.delete", request, "Accept", "application/protobuf").status())
+    assertThat(
+            node.postProtobuf("/v1/queues.delete", request, "Accept", "application/protobuf")
+                .status())
         .isEqualTo(400);
     assertNeedsForce(queue, "is not empty");
   }

@@ -4,6 +4,7 @@ import io.querator.queue.QueueSettings;
 import io.querator.queue.loop.KeySweep;
 import io.querator.queue.turn.TurnContext;
 import io.querator.storage.Micros;
+import io.querator.storage.catalog.DeadLetterRule;
 import io.querator.storage.state.KeyEntry;
 import io.querator.storage.state.KeyHash;
 import io.querator.storage.state.KeyKind;
@@ -61,27 +62,36 @@ public final class CancelledJobs {
     sweep.watch(until - turn.memory().clockOffset);
   }
 
+  /// Returns how long an item can exist after it has died in `queue`.
   private static long deadLetterMicros(QueueSettings queue, CancelTargets targets) {
     long micros = 0;
     Set<String> seen = new HashSet<>();
-    QueueSettings from = queue;
-    while (!from.deadQueue().isEmpty() && seen.add(from.deadQueue())) {
+    for (QueueSettings from = queue; !from.dropsDead(); ) {
       CancelTargets.Target dead = targets.queue(from.deadQueue());
-      from = dead == null ? from : dead.settings();
+      if (dead == null || !seen.add(from.deadQueue())) {
+        return Micros.of(DeadLetterRule.NO_EXPIRY);
+      }
+      from = dead.settings();
       micros += from.expireMicros();
+      if (from.deadQueue().isEmpty() && from.dropsExpired()) {
+        break;
+      }
     }
     return micros;
   }
 
   /// Deletes one page of expired keys. Blocks.
-  public void step(TurnContext turn) {
-    sweep.step(turn, page -> deleteExpired(page, turn));
+  public void step(TurnContext turn, CancelTargets targets) {
+    // A key may have been written for the default timeout, which its dead letters outlive.
+    long longer =
+        deadLetterMicros(turn.settings(), targets) - Micros.of(DeadLetterRule.DEFAULT_EXPIRY);
+    sweep.step(turn, page -> deleteExpired(page, Math.max(0, longer), turn));
   }
 
-  private int deleteExpired(List<KeyEntry> page, TurnContext turn) {
+  private int deleteExpired(List<KeyEntry> page, long extensionMicros, TurnContext turn) {
     int expired = 0;
     for (KeyEntry row : page.stream().filter(CancelledJobRecord::is).toList()) {
-      long expiry = turn.memory().deletableAt(CancelledJobRecord.expiryOf(row));
+      long expiry = turn.memory().deletableAt(CancelledJobRecord.expiryOf(row) + extensionMicros);
       if (expiry <= turn.now()) {
         turn.changes().removeKey(row.hash());
         expired++;

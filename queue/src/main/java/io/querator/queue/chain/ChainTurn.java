@@ -249,8 +249,7 @@ public final class ChainTurn {
       }
       turn.deadLetterOutgoing(row, send.queue(), reason);
       writer.left(row);
-      boolean awaitsRedrive =
-          reason != DropReason.NO_QUEUE && !turn.settings().deadQueue().isEmpty();
+      boolean awaitsRedrive = reason != DropReason.NO_QUEUE && !turn.settings().dropsDead();
       if (chain.part() != null && !(chain.part().required() && awaitsRedrive)) {
         writer.report(chain, "", ItemChain.Ending.failed(TurnContext.text(reason)), "");
       }

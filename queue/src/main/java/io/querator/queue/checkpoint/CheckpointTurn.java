@@ -232,7 +232,7 @@ public final class CheckpointTurn {
         ending != null
             && ending.reason().equals(TurnContext.text(DropReason.EXPIRED))
             && turn.settings().dropsExpired();
-    return !turn.settings().deadQueue().isEmpty()
+    return !turn.settings().dropsDead()
         && !wasDropped
         && !chain.isUndone()
         && !records.index(origin).isEmpty();

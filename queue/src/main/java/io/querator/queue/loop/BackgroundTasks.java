@@ -204,7 +204,7 @@ final class BackgroundTasks {
         PositionRange range = expiry.range(backlog);
         BacklogRows rows = new BacklogRows(store, opened, backlog.dueAt);
         long expiredBy = memory.clock.hold().expiredBy(now);
-        run(work, memory, () -> ExpiryScans.scan(rows, range, chunk, settings.pauses(), expiredBy));
+        run(work, memory, () -> ExpiryScans.scan(rows, range, chunk, settings, expiredBy));
       }
       case SCAN_GARBAGE -> {
         PositionRange range = garbage.getFirst();

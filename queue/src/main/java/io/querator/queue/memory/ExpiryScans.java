@@ -1,7 +1,7 @@
 package io.querator.queue.memory;
 
+import io.querator.queue.QueueSettings;
 import io.querator.queue.loop.LoopMessage;
-import io.querator.storage.catalog.PauseHistory;
 import io.querator.storage.item.ItemHead;
 import io.querator.storage.item.PositionRange;
 import java.util.HashMap;
@@ -79,12 +79,20 @@ public final class ExpiryScans {
 
   /// Reads up to `chunk` rows of `range`, and returns those that have expired. Blocks; thread-safe.
   public static LoopMessage scan(
-      BacklogRows backlog, PositionRange range, int chunk, PauseHistory pauses, long now) {
+      BacklogRows backlog, PositionRange range, int chunk, QueueSettings settings, long now) {
     List<ItemHead> rows = range.isEmpty() ? List.of() : backlog.heads(range, chunk);
-    List<ItemHead> expired = rows.stream().filter(head -> pauses.expiry(head, "") <= now).toList();
+    List<ItemHead> expired =
+        rows.stream()
+            .filter(head -> settings.pauses().expiry(settings.withFullLifetime(head), "") <= now)
+            .toList();
     boolean end = rows.size() < chunk;
     long next = end ? NEW_PASS : rows.getLast().position() + 1;
-    long firstExpiry = rows.stream().mapToLong(ItemHead::expireAt).min().orElse(ItemHead.NEVER);
+    long firstExpiry =
+        rows.stream()
+            .map(settings::withFullLifetime)
+            .mapToLong(ItemHead::expireAt)
+            .min()
+            .orElse(ItemHead.NEVER);
     return new LoopMessage.ExpiredFound(
         backlog.dueAt(), range, expired, firstExpiry, next, !end && !expired.isEmpty());
   }

@@ -112,6 +112,7 @@ public final class PartitionMemory {
   private Flow flowSettings = Flow.NONE;
   private PauseHistory pauses = PauseHistory.NONE;
   private boolean strictOrder;
+  private long deadLetterMicros;
   private long loadedAt;
 
   /// When the last hold that a worker has asked for ends, or 0. It is not stored.
@@ -326,7 +327,11 @@ public final class PartitionMemory {
     } else if (limit.current().limits()) {
       flow();
     }
-    if (!settings.pauses().equals(pauses) || settings.strictOrder() != strictOrder) {
+    long lifetime = settings.holdsDeadLetters() ? settings.expireMicros() : 0;
+    if (!settings.pauses().equals(pauses)
+        || settings.strictOrder() != strictOrder
+        || lifetime != deadLetterMicros) {
+      deadLetterMicros = lifetime;
       pauses = settings.pauses();
       strictOrder = settings.strictOrder();
       recheckExpiry();
@@ -338,8 +343,8 @@ public final class PartitionMemory {
     return now;
   }
 
-  /// Rechecks expiry after the pauses or `strict_order` have changed, because no timer runs for the
-  /// items that they keep from expiring.
+  /// Rechecks expiry after the pauses, `strict_order` or the lifetime of dead letters have changed,
+  /// because no timer runs for the items that they keep from expiring.
   private void recheckExpiry() {
     for (PriorityBacklog backlog : backlogs.all()) {
       backlog.window.recheckExpiry(now);

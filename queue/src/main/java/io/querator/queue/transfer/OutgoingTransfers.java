@@ -13,6 +13,7 @@ import io.querator.queue.transfer.legacy.LegacyDeliveries;
 import io.querator.queue.turn.Turn;
 import io.querator.queue.turn.TurnContext;
 import io.querator.storage.PartitionKey;
+import io.querator.storage.catalog.DeadLetterRule;
 import io.querator.storage.item.Heads;
 import io.querator.storage.item.ItemHead;
 import io.querator.storage.state.BatchDecision;
@@ -106,6 +107,7 @@ public final class OutgoingTransfers {
             lane.pass.skip(position, turnContext.now() + REJECTED_RETRY_MICROS);
         case TransferEvent.Unavailable(var target) -> pause(lane, target, RETRY_MICROS);
         case TransferEvent.NoSuchQueue missing -> missing(lane, missing);
+        case TransferEvent.DeadQueueRequested _ -> awaitDeadQueue(lane);
         case TransferEvent.LegacyDelivered delivered -> legacyDelivered(lane, delivered);
       }
     }
@@ -271,6 +273,15 @@ public final class OutgoingTransfers {
     lane.pass.stopped |= isDeadQueue(lane, target);
   }
 
+  /// Stops the lane unless the queue has got its dead-letter queue. New settings wake it.
+  private void awaitDeadQueue(TransferLane lane) {
+    if (turnContext.settings().deadQueue().isEmpty()) {
+      lane.pass.stopped = true;
+      lane.pass.retryBy(turnContext.now() + (lane.woken ? RETRY_MICROS : MISSING_RETRY_MICROS));
+      lane.waitsFor = turnContext.settings().queue() + DeadLetterRule.SUFFIX;
+    }
+  }
+
   private void missing(TransferLane lane, TransferEvent.NoSuchQueue missing) {
     switch (lane.rules.whenMissing()) {
       case WAIT -> pause(lane, missing.queue(), lane.woken ? RETRY_MICROS : MISSING_RETRY_MICROS);
@@ -289,11 +300,11 @@ public final class OutgoingTransfers {
     }
   }
 
-  /// Returns the positions of the rows that stay outgoing although their queue is deleted. Without
-  /// a dead-letter queue, a follow-up would vanish unnoticed, so it waits for one until it expires.
-  /// A part does not wait, because its join reports its failure.
+  /// Returns the positions of the rows that stay outgoing although their queue is deleted. If dead
+  /// items are deleted, a follow-up would vanish unnoticed, so it waits until it expires. A part
+  /// does not wait, because its join reports its failure.
   private Set<Long> keptWithoutQueue(List<ItemHead> rows) {
-    if (!turnContext.settings().deadQueue().isEmpty()) {
+    if (!turnContext.settings().dropsDead()) {
       return Set.of();
     }
     long expiredBy = memory.clock.hold().expiredBy(turnContext.now());

@@ -56,4 +56,7 @@ public sealed interface TransferEvent {
   /// @param runs by position, the results of the cron runs among the rows
   record LegacyDelivered(TransferTarget target, List<ItemHead> rows, Map<Long, CronRun.Ended> runs)
       implements TransferEvent {}
+
+  /// The task has called [TransferTargets#provideDeadQueue], which may or may not have succeeded.
+  record DeadQueueRequested() implements TransferEvent {}
 }

@@ -77,7 +77,7 @@ public final class TransferLane {
   // Tasks
 
   private boolean hasWork(QueueSettings settings) {
-    boolean hasTarget = source != TransferSource.DEAD || !settings.deadQueue().isEmpty();
+    boolean hasTarget = source != TransferSource.DEAD || !settings.dropsDead();
     return (hasNext() && hasTarget) || needsLoad() || !dueBatches().isEmpty();
   }
 

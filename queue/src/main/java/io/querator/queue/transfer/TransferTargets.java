@@ -47,6 +47,10 @@ public interface TransferTargets extends CancelTargets {
     return false;
   }
 
+  /// Gives a queue that has dead items its default dead-letter queue, if that is possible now. The
+  /// queue's partitions then get new settings. Blocks.
+  default void provideDeadQueue(String queue) {}
+
   /// Sends each offer once, and waits for the outcomes. [Outcome.Reason#DELETED] means that the
   /// target partition is gone for certain.
   ///
@@ -56,7 +60,7 @@ public interface TransferTargets extends CancelTargets {
   /// Delivers the rows that come before the partition's [TransferStart].
   LegacyTransfers legacy();
 
-  /// Reports items that were deleted because their queue has no dead-letter queue. Must not block.
+  /// Reports items that were deleted because their queue deletes dead items. Must not block.
   void dropped(PartitionKey partition, Map<DropReason, Integer> counts);
 
   /// The result of [#availability].

@@ -18,6 +18,7 @@ import io.querator.storage.item.ItemHead;
 import io.querator.storage.item.StoredItem;
 import io.querator.storage.state.BatchDecision;
 import io.querator.storage.state.TransferSender;
+import io.querator.storage.state.TransferSource;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -64,6 +65,12 @@ public record TransferTasks(PartitionStore store, PartitionContext context) {
       return new Task(() -> {
         List<ItemHead> page = store.due(opened, after, after.dueAt(), max);
         return List.of(new TransferEvent.Loaded(page, page.size() < max, rangeGeneration));
+      });
+    }
+    if (lane.source() == TransferSource.DEAD && settings.deadQueue().isEmpty()) {
+      return new Task(() -> {
+        context.transfers().provideDeadQueue(settings.queue());
+        return List.of(new TransferEvent.DeadQueueRequested());
       });
     }
     List<ItemHead> batch =

@@ -96,7 +96,7 @@ public final class Chores {
           everyTurn((memory, _) -> Timeouts.nextStep(memory), (_, turn) -> turn.runTimeouts()),
           timed(
               (memory, _) -> memory.cancels.jobs.nextStep(),
-              (memory, turn) -> memory.cancels.jobs.step(turn.context())),
+              (memory, turn) -> memory.cancels.jobs.step(turn.context(), turn.targets())),
           everyTurn(
               (memory, _) -> memory.cancels.tombstones.nextStep(),
               (_, turn) -> turn.cancels().parts().sweep()),
@@ -109,8 +109,7 @@ public final class Chores {
           // For PartitionMemory.beginTurn.
           wakeUp((memory, _) -> memory.keyFilters.nextStep()),
           // For Timeouts.removeDead.
-          wakeUp((memory, settings) ->
-              nowIf(!memory.lanes.dead.isEmpty() && settings.deadQueue().isEmpty())),
+          wakeUp((memory, settings) -> nowIf(!memory.lanes.dead.isEmpty() && settings.dropsDead())),
           // For ChainTurn.finish.
           wakeUp((memory, settings) -> nowIf(memory.chains.hasUnwrittenState(settings))),
           // For LeaseAssigner.assign.

@@ -72,7 +72,7 @@ public final class TurnBuilder {
         maintenance.decided(command.command, turn.memory(), now);
       }
     }
-    if (turn.settings().deadQueue().isEmpty() && !turn.memory().lanes.dead.isEmpty()) {
+    if (turn.settings().dropsDead() && !turn.memory().lanes.dead.isEmpty()) {
       turn.time().removeDead(limits.turnItems());
     }
     turn.completeTopicItems(limits.turnItems());

@@ -260,7 +260,8 @@ public final class TurnContext {
   private long ownExpiry(ItemHead head) {
     PauseHistory pauses = settings.pauses();
     boolean byTenant = !pauses.tenants().isEmpty() && head.tenant() != 0;
-    long expiry = pauses.expiry(head, byTenant ? rows().tenants().name(head) : "");
+    long expiry =
+        pauses.expiry(settings.withFullLifetime(head), byTenant ? rows().tenants().name(head) : "");
     return memory.clock.hold().postpone(expiry, head.createdAt());
   }
 
@@ -278,8 +279,7 @@ public final class TurnContext {
     deadLetter(head, DropReason.EXPIRED);
   }
 
-  /// Returns how many dead items this turn deletes because there is no dead-letter queue, by
-  /// reason.
+  /// Returns how many dead items this turn deletes instead of dead-lettering them, by reason.
   Map<DropReason, Integer> dropped() {
     return dropped == null ? Map.of() : dropped;
   }
@@ -574,7 +574,7 @@ public final class TurnContext {
     return rows().heads(new PositionRange(from, from), 1).getFirst();
   }
 
-  /// Marks an item for transfer to the dead-letter queue, or deletes it if the queue has none.
+  /// Marks an item for transfer to the dead-letter queue, or deletes it if the queue asks for that.
   public void deadLetter(ItemHead head, DropReason reason) {
     deadLetter(head, reason, "");
   }
@@ -592,7 +592,7 @@ public final class TurnContext {
       totals.expired++;
     }
     chain.ended(head, ItemChain.Ending.failed(text(reason)), error);
-    if (!memory.chains.isInUse() && (settings.deadQueue().isEmpty() || settings.dropsExpired())) {
+    if (!memory.chains.isInUse() && (settings.dropsDead() || settings.dropsExpired())) {
       discards(head);
     }
     if (reason == DropReason.EXPIRED && settings.dropsExpired()) {
@@ -600,7 +600,7 @@ public final class TurnContext {
       keepOrRemove(head, error);
       return;
     }
-    if (settings.deadQueue().isEmpty()) {
+    if (settings.dropsDead()) {
       countDropped(reason);
       keepOrRemove(head, error);
       return;
@@ -622,7 +622,7 @@ public final class TurnContext {
   /// Dead-letters a follow-up or part that could not be delivered to `queue`.
   public void deadLetterOutgoing(ItemHead row, String queue, DropReason reason) {
     totals.dead++;
-    if (settings.deadQueue().isEmpty()) {
+    if (settings.dropsDead()) {
       countDropped(reason);
       changes.remove(row);
       return;

@@ -22,6 +22,7 @@ import io.querator.storage.item.PartQueues;
 import io.querator.storage.state.StateKind;
 import io.querator.storage.state.cancel.CancelScope;
 import io.querator.storage.state.cancel.Cancellation;
+import io.querator.storage.state.cancel.CancelledJobRecord;
 import io.querator.storage.state.cancel.OutgoingCancellation;
 import java.time.Duration;
 import java.util.Collections;
@@ -135,6 +136,18 @@ final class CancelTest {
 
     assertThat(queue.loop.stats().dead()).isZero();
     assertThat(queue.loop.stats().chains().cancelled()).isEqualTo(20);
+  }
+
+  @Test
+  void keepsACancellationWhileItsDeadPartsDoNotExpire() {
+    produceParts(1);
+    cancelParent();
+
+    queue.clock.advance(Duration.ofDays(400));
+    queue.restart();
+    queue.loop.step();
+
+    assertThat(queue.storedKeys()).anyMatch(CancelledJobRecord::is);
   }
 
   @Test

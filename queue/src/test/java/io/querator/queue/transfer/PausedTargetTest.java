@@ -83,6 +83,8 @@ final class PausedTargetTest {
             KeepRule.NONE,
             "",
             paused,
+            false,
+            false,
             false);
     partition.ask(new ControlCommand.Configure(settings));
   }

@@ -306,12 +306,16 @@ public final class ItemReader {
   /// from a paused queue would expire as soon as it is imported.
   private ListedItem withPauses(ListedItem listed, ServedQueue queue) {
     PauseHistory pauses = queue.settings().pauses();
-    if (pauses.equals(PauseHistory.NONE)) {
+    if (pauses.equals(PauseHistory.NONE) && !queue.settings().holdsDeadLetters()) {
       return listed;
     }
     StoredItem item = listed.item();
     String tenant = ItemExtra.waitsWith(item.content().extra()).tenant();
-    long expiry = pauses.expiry(item.head(), tenant, Micros.of(clock.calendar().instant()));
+    long expiry =
+        pauses.expiry(
+            queue.settings().withFullLifetime(item.head()),
+            tenant,
+            Micros.of(clock.calendar().instant()));
     StoredItem shown = new StoredItem(item.head().withExpireAt(expiry), item.content());
     return new ListedItem(
         listed.id(), shown, listed.phase(), listed.lease(), listed.delayedUntil());

@@ -58,6 +58,10 @@ public record QueueUpdater(
     for (QueueRecord record : records) {
       partitions.addAll(begin(record, clock.instant()));
     }
+    // A dead-letter queue may have been added before the queues that use it.
+    queues.all().stream()
+        .filter(queue -> queues.isDeadQueue(queue.name()))
+        .forEach(queue -> queue.follow(queue.record()));
     queues.loaded();
     log.atInfo()
         .addKeyValue("queues", records.size())
@@ -73,6 +77,7 @@ public record QueueUpdater(
   /// @return the work that the change has started, which is empty if nothing has changed
   List<CompletableFuture<?>> apply(String name, Optional<QueueRecord> record) {
     ServedQueue there = queues.find(name);
+    String formerDeadQueue = there == null ? "" : there.settings().deadQueue();
     List<CompletableFuture<?>> work = new ArrayList<>();
     if (there != null && (record.isEmpty() || !there.isDefinedBy(record.get()))) {
       work.add(end(there, Reason.DELETED));
@@ -85,8 +90,21 @@ public record QueueUpdater(
         work.add(change(there, record.get()));
       }
     }
+    String deadQueue = record.map(one -> one.definition().deadQueue()).orElse("");
+    if (!deadQueue.equals(formerDeadQueue)) {
+      work.addAll(followRole(formerDeadQueue));
+      work.addAll(followRole(deadQueue));
+    }
     queues.damaged().remove(name);
     return work;
+  }
+
+  /// Updates the settings of a queue that may have become a dead-letter queue, or ceased to be one.
+  private List<CompletableFuture<?>> followRole(String name) {
+    ServedQueue queue = queues.find(name);
+    return queue != null && queue.follow(queue.record()).configured()
+        ? configure(queue)
+        : List.of();
   }
 
   /// Stops serving a queue whose stored definition is damaged. All nodes must do so, or the cluster
@@ -104,6 +122,7 @@ public record QueueUpdater(
   private List<QueuePartition> begin(QueueRecord record, Instant keyedAt) {
     ServedQueue queue =
         new ServedQueue(
+            queues,
             record,
             clock,
             new LeaseCalls.OtherNodes(record.name(), peers, clients, hints, giveBacks, forwarded),
@@ -154,12 +173,7 @@ public record QueueUpdater(
       assignment.vanished(change.removed());
     }
     if (change.configured()) {
-      for (PartitionSlot slot : queue.partitions()) {
-        // A partition that is not open here gets the settings when it is opened.
-        if (slot.isServedHere()) {
-          work.add(configure(queue, slot, queue.settings()));
-        }
-      }
+      work.addAll(configure(queue));
     }
     wakeDeadLetters(queue.name());
     log.atLevel(byClient ? Level.INFO : Level.DEBUG)
@@ -186,6 +200,14 @@ public record QueueUpdater(
     assignment.vanished(queue.partitions());
     log.atInfo().addKeyValue("queue", queue.name()).log("queue removed");
     return ended;
+  }
+
+  /// A partition that is not open here gets the settings when it is opened.
+  private List<CompletableFuture<?>> configure(ServedQueue queue) {
+    return queue.partitions().stream()
+        .filter(PartitionSlot::isServedHere)
+        .<CompletableFuture<?>>map(slot -> configure(queue, slot, queue.settings()))
+        .toList();
   }
 
   /// Makes a partition run a turn with the queue's settings. It retries until the partition has

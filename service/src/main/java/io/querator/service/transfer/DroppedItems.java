@@ -23,9 +23,9 @@ import org.slf4j.Marker;
 import org.slf4j.MarkerFactory;
 import org.slf4j.spi.LoggingEventBuilder;
 
-/// Logs a warning about items that were deleted because their queue has no dead-letter queue. It
-/// writes at most one line per queue and minute, however many items there are. Any thread may call
-/// [#add], and the other methods run on the [ServiceThread].
+/// Logs a warning about items that were deleted because their queue deletes dead items. It writes
+/// at most one line per queue and minute, however many items there are. Any thread may call [#add],
+/// and the other methods run on the [ServiceThread].
 public final class DroppedItems {
   /// How often to check for new counts, which is also the longest delay of a queue's first line.
   private static final Duration CHECK_INTERVAL = Duration.ofSeconds(1);

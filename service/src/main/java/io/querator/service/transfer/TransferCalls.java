@@ -27,6 +27,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.function.BiPredicate;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -45,6 +46,7 @@ public final class TransferCalls implements TransferTargets {
   private final LegacyTransfers legacy;
   private final AdmissionRules admission;
   private volatile BiPredicate<String, BatchId> outboxes = (_, _) -> true;
+  private volatile Consumer<String> deadQueues = _ -> {};
 
   public TransferCalls(
       TransferDirectory directory,
@@ -131,6 +133,16 @@ public final class TransferCalls implements TransferTargets {
         "partition %s of queue '%s' has sent items here, and must confirm that these transfers are finished, but it is unavailable: %s"
             .formatted(sender.partition(), sender.queue(), outcome),
         null);
+  }
+
+  /// Sets who executes [#provideDeadQueue]. It must be called before the service starts.
+  public void provideDeadQueuesBy(Consumer<String> provider) {
+    deadQueues = provider;
+  }
+
+  @Override
+  public void provideDeadQueue(String queue) {
+    deadQueues.accept(queue);
   }
 
   /// Sets who answers [#isClosed]. It must be called before the service starts.

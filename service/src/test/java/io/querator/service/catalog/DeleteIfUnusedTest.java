@@ -56,7 +56,7 @@ class DeleteIfUnusedTest {
   @ParameterizedTest
   @ValueSource(ints = {1, 100})
   void anItemThatArrivesAfterTheFirstCheckKeepsTheQueue(int partitions) {
-    try (TestService service = start(Release.CURRENT)) {
+    try (TestService service = start()) {
       ServedQueue queue = service.queue(partitions);
       AtomicInteger writes = new AtomicInteger();
       catalogue.gate((_, change) -> writes.incrementAndGet() > 0 && change.getAsBoolean());
@@ -73,7 +73,7 @@ class DeleteIfUnusedTest {
 
   @Test
   void aQueueWithItemsIsNotDisturbed() {
-    try (TestService service = start(Release.CURRENT)) {
+    try (TestService service = start()) {
       ServedQueue queue = service.queue(2);
       service.produceInto(queue, 1, "a");
       List<Epoch> epochs = epochs(queue);
@@ -108,7 +108,7 @@ class DeleteIfUnusedTest {
     int batches = 30;
     int batchSize = 1_000;
     String name;
-    try (TestService before = start(Release.CURRENT)) {
+    try (TestService before = start()) {
       ServedQueue queue = before.queue(1);
       name = queue.name();
       for (int i = 0; i < batches; i++) {
@@ -159,7 +159,7 @@ class DeleteIfUnusedTest {
 
   @Test
   void noItemIsAcceptedJustBeforeTheDeletion() {
-    try (TestService service = start(Release.CURRENT)) {
+    try (TestService service = start()) {
       ServedQueue queue = service.queue(2);
       List<Outcome<Produced>> outcomes = new ArrayList<>();
       catalogue.gateDeletions(deletion -> {
@@ -175,7 +175,7 @@ class DeleteIfUnusedTest {
 
   @Test
   void aDeletionThatArrivesLateFailsOnceTheQueueIsServedAgain() {
-    try (TestService service = start(Release.CURRENT)) {
+    try (TestService service = start()) {
       ServedQueue queue = service.queue(2);
       BooleanSupplier late = interruptedDeletion(service, queue);
 
@@ -189,7 +189,7 @@ class DeleteIfUnusedTest {
 
   @Test
   void leasesAndCompletesOutlastTheSealsOfADeletionThatFails() {
-    try (TestService service = start(Release.CURRENT)) {
+    try (TestService service = start()) {
       ServedQueue queue = service.queue(1);
       PartitionSlot slot = queue.partitions().getFirst();
       service.produce(queue, "a");
@@ -231,7 +231,7 @@ class DeleteIfUnusedTest {
   void aDeletionFailsOnceTheNextOwnerServesTheQueue() {
     String name;
     BooleanSupplier late;
-    try (TestService crashing = start(Release.CURRENT)) {
+    try (TestService crashing = start()) {
       ServedQueue queue = crashing.queue(2);
       name = queue.name();
       late = interruptedDeletion(crashing, queue);
@@ -246,7 +246,7 @@ class DeleteIfUnusedTest {
 
   @Test
   void aQueueStaysClosedAfterADeletionWhoseAnswerWasLost() {
-    try (TestService service = start(Release.CURRENT)) {
+    try (TestService service = start()) {
       ServedQueue queue = service.queue(1);
       AtomicBoolean isDown = new AtomicBoolean();
       catalogue.beforeReading(() -> {
@@ -271,24 +271,13 @@ class DeleteIfUnusedTest {
 
   @Test
   void aConcurrentChangeOnlyDelaysTheDeletion() {
-    try (TestService service = start(Release.CURRENT)) {
+    try (TestService service = start()) {
       ServedQueue queue = service.queue(3);
       catalogue.gateDeletions(deletion -> {
         catalogue.gateDeletions(BooleanSupplier::getAsBoolean);
         service.repartition(queue, 4);
         return deletion.getAsBoolean();
       });
-
-      assertThat(delete(service, queue)).isEqualTo(DefinitionResult.DONE);
-    }
-  }
-
-  @Test
-  void nothingIsSealedWhileAnOlderNodeIsAMember() {
-    try (TestService service = start(Release.V0_6)) {
-      ServedQueue queue = service.queue(1);
-      catalogue.gateDeletions(
-          deletion -> queue.partitions().getFirst().isServedHere() && deletion.getAsBoolean());
 
       assertThat(delete(service, queue)).isEqualTo(DefinitionResult.DONE);
     }
@@ -313,9 +302,10 @@ class DeleteIfUnusedTest {
     }
   }
 
-  private TestService start(Release release) {
+  private TestService start() {
     InstantSource clock = () -> steady.instant().plus(skipped);
-    return new TestService(ServiceSettings.DEFAULT, storages, catalogue, clock, release).started();
+    return new TestService(ServiceSettings.DEFAULT, storages, catalogue, clock, Release.CURRENT)
+        .started();
   }
 
   /// A deletion reads the queue a second time between its first check and the seals.

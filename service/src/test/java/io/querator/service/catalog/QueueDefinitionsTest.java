@@ -120,8 +120,7 @@ class QueueDefinitionsTest {
 
   @Test
   void keepsItsLimits() {
-    ServiceSettings few =
-        new ServiceSettings(2, 5, 4, 1_000, null, 10, 4, PartitionLimits.DEFAULT);
+    ServiceSettings few = new ServiceSettings(2, 5, 4, 1_000, null, 10, 4, PartitionLimits.DEFAULT);
     try (TestService small =
         new TestService(few, List.of(TestService.memory("m", 1)), new MemoryCatalogue())
             .started()) {

@@ -84,7 +84,10 @@ final class DroppedItemsTest {
   @Test
   void tellsOfItemsThatExpireInAQueueWithoutADeadQueue() {
     Duration soon = Duration.ofMillis(20);
-    service.create(name, new QueueDefinition("", "", soon, soon, 0, 1, RetryRule.NONE, Pause.NONE));
+    service.create(
+        name,
+        new QueueDefinition("", "", soon, soon, 0, 1, RetryRule.NONE, Pause.NONE)
+            .withDeadQueue("", TestService.DROP_DEAD));
 
     service.produce(service.find(name), "a", "b", "c");
 

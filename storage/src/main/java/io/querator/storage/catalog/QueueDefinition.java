@@ -31,7 +31,8 @@ public record QueueDefinition(
     PauseHistory pauses,
     QueueOptions options,
     KeepRule keeping,
-    @Nullable PushTarget push) {
+    @Nullable PushTarget push,
+    DeadLetterRule deadLetters) {
   /// A definition without a pause history, options, retention or push target.
   public QueueDefinition(
       String deadQueue,
@@ -58,7 +59,8 @@ public record QueueDefinition(
         PauseHistory.NONE,
         QueueOptions.NONE,
         KeepRule.NONE,
-        null);
+        null,
+        DeadLetterRule.NONE);
   }
 
   /// A basic definition, which also has no redrive and no flow control.
@@ -93,6 +95,33 @@ public record QueueDefinition(
     requireNonNull(pause, "pause");
     requireNonNull(flow, "flow");
     requireNonNull(pauses, "pauses");
+  }
+
+  /// Whether dead items are deleted. Without this and without a dead-letter queue, they wait for
+  /// one. A queue that the SQS API has created deletes them even if it lacks the stored choice.
+  public boolean dropsDead() {
+    boolean isSqsQueue = options.dropExpired() && !options.sqs().isEmpty();
+    return deadQueue.isEmpty() && (deadLetters.dropDead() || isSqsQueue);
+  }
+
+  /// Returns the settings that apply while this is a dead-letter queue, whose items expire only if
+  /// somebody has asked for that.
+  public QueueDefinition asDeadQueue() {
+    if (!expireTimeout.equals(DeadLetterRule.DEFAULT_EXPIRY)
+        || deadLetters.expiryChosen()
+        || options.dropExpired()) {
+      return this;
+    }
+    Builder copy = new Builder(this);
+    copy.expireTimeout = DeadLetterRule.NO_EXPIRY;
+    return copy.build();
+  }
+
+  public QueueDefinition withDeadQueue(String name, DeadLetterRule rule) {
+    Builder copy = new Builder(this);
+    copy.deadQueue = name;
+    copy.deadLetters = rule;
+    return copy.build();
   }
 
   /// Replaces the settings that have columns of their own.
@@ -251,6 +280,7 @@ public record QueueDefinition(
     QueueOptions options;
     KeepRule keeping;
     @Nullable PushTarget push;
+    DeadLetterRule deadLetters;
 
     Builder(QueueDefinition from) {
       deadQueue = from.deadQueue;
@@ -267,6 +297,7 @@ public record QueueDefinition(
       options = from.options;
       keeping = from.keeping;
       push = from.push;
+      deadLetters = from.deadLetters;
     }
 
     QueueDefinition build() {
@@ -284,7 +315,8 @@ public record QueueDefinition(
           pauses,
           options,
           keeping,
-          push);
+          push,
+          deadLetters);
     }
   }
 }

@@ -3,6 +3,7 @@ package io.querator.storage.encoding;
 import com.fasterxml.jackson.annotation.JsonProperty;
 import com.fasterxml.jackson.annotation.JsonUnwrapped;
 import io.querator.storage.StorageException;
+import io.querator.storage.catalog.DeadLetterRule;
 import io.querator.storage.catalog.KeepRule;
 import io.querator.storage.catalog.PauseHistory;
 import io.querator.storage.catalog.PushTarget;
@@ -38,7 +39,8 @@ public record LaterSettings(
     @JsonUnwrapped PauseHistory pauses,
     @JsonUnwrapped QueueOptions options,
     @JsonUnwrapped KeepRule keeping,
-    @Nullable PushTarget push) {
+    @Nullable PushTarget push,
+    @JsonUnwrapped DeadLetterRule deadLetters) {
   private static final byte[] EMPTY = "{}".getBytes(StandardCharsets.UTF_8);
 
   public static LaterSettings of(QueueDefinition definition) {
@@ -55,7 +57,8 @@ public record LaterSettings(
         definition.pauses(),
         definition.options(),
         definition.keeping(),
-        definition.push());
+        definition.push(),
+        definition.deadLetters());
   }
 
   /// The latest redrive, or null.

@@ -224,7 +224,8 @@ public final class MongoCatalogue implements Catalogue {
             later.pauses(),
             later.options(),
             later.keeping(),
-            later.push()),
+            later.push(),
+            later.deadLetters()),
         document.getArray("partitions").stream().map(MongoCatalogue::partition).toList(),
         intAt(document, "previous_partitions"),
         instant(document, "repartitioned_at"));

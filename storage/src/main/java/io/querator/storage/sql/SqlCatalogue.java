@@ -257,7 +257,8 @@ public final class SqlCatalogue implements Catalogue {
             later.pauses(),
             later.options(),
             later.keeping(),
-            later.push()),
+            later.push(),
+            later.deadLetters()),
         layout.partitions(row),
         row.getInt(12),
         times.read(row, 13));

@@ -8,6 +8,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import io.querator.storage.Micros;
 import io.querator.storage.StorageException;
+import io.querator.storage.catalog.DeadLetterRule;
 import io.querator.storage.catalog.FailureHandler;
 import io.querator.storage.catalog.FlowLimit;
 import io.querator.storage.catalog.PauseHistory;
@@ -41,6 +42,7 @@ class LaterSettingsTest {
        "tenants":[{"name":"acme","weight":2.5,"max_leased":7,"rate":8.5,"burst":9,"paused":true},{}],
        "queue_pauses":[[0,20],[30,9223372036854775807]],"tenant_pauses":{"":[[1,2]],"acme":[]},
        "resumed_in_version":21,"strict_order":true,
+       "drop_dead":true,"automatic_dead_queue":true,"expiry_chosen":true,
        "keep_micros":18,"failure_handlers":[{"kind":"order","handler":"undo","undoes":true}],
        "push":{"url":"https://a.test/","prefixes":["https://"],"secrets":["whsec_a"],
          "headers":{"X-Key":"k"},"timeout_micros":3000000,"in_flight":4,"format":"plain"},
@@ -57,6 +59,7 @@ class LaterSettingsTest {
         .isEqualTo(new RetryRule(Duration.ofSeconds(1), Duration.ofMinutes(1), 1.5, true));
     assertThat(settings.pause()).isEqualTo(new Pause(true, true, "repair"));
     assertThat(settings.options().strictOrder()).isTrue();
+    assertThat(settings.deadLetters()).isEqualTo(new DeadLetterRule(true, true, true));
     assertThat(settings.keeping().failureHandlers())
         .containsExactly(new FailureHandler("order", "undo", true));
     assertThat(settings.push())

@@ -49,7 +49,7 @@ final class TestQueue {
             .setExpireTimeout("24h")
             .setRequestedPartitions(partitions)
             .build();
-    client.createQueue(info);
+    client.createQueue(info.toBuilder().setDeadQueue(info.getDeadQueue()).build());
   }
 
   String name() {

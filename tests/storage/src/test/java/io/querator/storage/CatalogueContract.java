@@ -3,6 +3,7 @@ package io.querator.storage;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.querator.storage.catalog.Catalogue;
+import io.querator.storage.catalog.DeadLetterRule;
 import io.querator.storage.catalog.FlowLimit;
 import io.querator.storage.catalog.KeepRule;
 import io.querator.storage.catalog.Location;
@@ -105,7 +106,8 @@ public abstract class CatalogueContract {
                     Map.of("X-A.b", "'é'"),
                     Duration.ofSeconds(30),
                     partitions,
-                    "plain")),
+                    "plain"),
+            new DeadLetterRule(partitions == 0, partitions % 2 == 1, partitions > 1)),
         records,
         partitions + 1,
         Instant.EPOCH);

@@ -105,12 +105,12 @@ const facts = info => html`<section class="part" aria-labelledby="facts">
   <dl class="facts">
     ${info.namespace === SYSTEM ? nothing : html`<dt>Namespace</dt><dd><bdi>${info.namespace}</bdi></dd>`}
     ${info.topic ? nothing : html`<dt>Lease</dt><dd>${duration(info.lease_timeout)}</dd>`}
-    <dt>Items expire</dt><dd>after ${duration(info.expire_timeout)}${info.drop_expired ? ', and are then deleted' : ''}</dd>
+    <dt>Items expire</dt><dd>${info.expire_timeout === '876000h0m0s' ? 'never' : `after ${duration(info.expire_timeout)}`}${info.drop_expired ? ', and are then deleted' : ''}</dd>
     ${info.tags ? html`<dt>Tags</dt><dd>${Object.entries(info.tags.entries ?? {}).map(([key, value]) => html`<div><bdi>${key}</bdi>: <bdi>${value}</bdi></div>`)}</dd>` : nothing}
     ${keeps(info) ? html`<dt>Ended items</dt><dd><a href=${link(['queue', info.queue_name, 'kept'])}>kept</a> for ${duration(info.keep ?? '')}${info.topic ? '; this is a topic' : ''}</dd>` : nothing}
     ${info.failure_handlers ? html`<dt>Failure handlers</dt><dd><bdi>${info.failure_handlers.map(one => `${one.kind}${one.final ? ' (final)' : ''}`).join(', ')}</bdi></dd>` : nothing}
     ${info.topic ? nothing : html`<dt>Attempts</dt><dd>${info.max_attempts ? `${number(info.max_attempts)}, then dead-lettered` : 'no limit'}</dd>`}
-    <dt>Dead items go</dt><dd>${info.dead_queue ? html`to <a href=${link(['dead', info.dead_queue])}>${info.dead_queue}</a>` : html`<b class="warn">nowhere: they are deleted</b>`}</dd>
+    <dt>Dead items go</dt><dd>${info.dead_queue ? html`to <a href=${link(['dead', info.dead_queue])}>${info.dead_queue}</a>` : info.dead_queue === '' ? html`<b class="warn">nowhere: they are deleted</b>` : 'to a dead-letter queue, once there is one'}</dd>
     ${info.retry_delay && !info.topic ? html`<dt>Retried</dt><dd>after up to ${duration(info.retry_delay)}${info.retry_factor ? `, times ${info.retry_factor} for each failure` : ''}</dd>` : nothing}
     ${info.strict_order ? html`<dt>Strict order</dt><dd>items with a group never die</dd>` : nothing}
     ${flowSettings(info.flow)}

@@ -65,6 +65,8 @@ final class DividedQueue {
         KeepRule.NONE,
         "",
         false,
+        false,
+        true,
         false);
   }
 

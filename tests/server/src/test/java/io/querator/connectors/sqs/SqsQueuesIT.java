@@ -387,7 +387,9 @@ class SqsQueuesIT extends BothProtocols {
     assertThat(sqs.refused("ListQueues", "MaxResults", 0).code()).isEqualTo(INVALID);
     assertThat(sqs.refused("ListQueues", "MaxResults", 1_001).code()).isEqualTo(INVALID);
     assertThat(sqs.refused("ListQueues", "NextToken", "?").code()).isEqualTo(INVALID);
-    callNative(Call.QUEUES_DELETE, QueuesDeleteRequest.newBuilder().setQueueName(hidden.name()).setForce(true));
+    callNative(
+        Call.QUEUES_DELETE,
+        QueuesDeleteRequest.newBuilder().setQueueName(hidden.name()).setForce(true));
   }
 
   @Test

@@ -65,12 +65,15 @@ public final class TestQueue {
 
   // The queue itself
 
+  /// Unless `change` says otherwise, the queue deletes its dead items and does not count retries.
   public void create(UnaryOperator<QueueInfo.Builder> change) {
     QueueInfo.Builder info =
         QueueInfo.newBuilder()
             .setQueueName(name)
             .setLeaseTimeout("1m")
             .setExpireTimeout("24h")
+            .setDeadQueue("")
+            .setCountRetries(false)
             .setRequestedPartitions(1);
     Reply _ = api.ok(Call.QUEUES_CREATE, change.apply(info));
   }
@@ -86,7 +89,9 @@ public final class TestQueue {
 
   /// Deletes the queue with everything in it.
   public void delete() {
-    Reply _ = api.ok(Call.QUEUES_DELETE, QueuesDeleteRequest.newBuilder().setQueueName(name).setForce(true));
+    Reply _ =
+        api.ok(
+            Call.QUEUES_DELETE, QueuesDeleteRequest.newBuilder().setQueueName(name).setForce(true));
   }
 
   public QueueLogicalStats stats() {

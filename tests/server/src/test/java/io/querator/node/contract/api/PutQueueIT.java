@@ -48,7 +48,7 @@ public class PutQueueIT {
         QueueInfo.newBuilder()
             .setNamespace("_system")
             .setLeaseTimeout("1m0s")
-            .setExpireTimeout("720h0m0s")
+            .setExpireTimeout("876000h0m0s")
             .setRequestedPartitions(1)
             .setCountRetries(true)
             .setRetryDelay("1s")
@@ -56,7 +56,12 @@ public class PutQueueIT {
             .setRetryDelayMax("1h0m0s");
     assertThat(settings(info(api, queue + "-dead"))).isEqualTo(expected.build());
     assertThat(settings(info(api, queue)))
-        .isEqualTo(expected.setDeadQueue(queue + "-dead").setMaxAttempts(10).build());
+        .isEqualTo(
+            expected
+                .setDeadQueue(queue + "-dead")
+                .setMaxAttempts(10)
+                .setExpireTimeout("720h0m0s")
+                .build());
   }
 
   private static QueueInfo settings(QueueInfo info) {

@@ -14,7 +14,6 @@ import io.querator.client.message.QueuesListResponse;
 import io.querator.client.message.Reply;
 import io.querator.node.contract.Answer;
 import io.querator.node.contract.ApiClient;
-import io.querator.node.contract.Encoding;
 import io.querator.node.contract.SharedServer;
 import io.querator.node.contract.TestQueue;
 import io.querator.node.contract.TestServer;
@@ -81,7 +80,7 @@ class QueuesIT {
 
   @Test
   void writesPartitionZeroAsAnEmptyObject() {
-    TestQueue queue = server.queue();
+    TestQueue queue = server.queue(QueueInfo.Builder::clearDeadQueue);
 
     Answer answer = api.json(Call.QUEUES_INFO.path(), "{'queue_name':'" + queue.name() + "'}");
 
@@ -161,7 +160,7 @@ class QueuesIT {
         .isEqualTo(
             before.toBuilder()
                 .clearUpdatedAt()
-                .clearDeadQueue()
+                .setDeadQueue("")
                 .clearReference()
                 .clearMaxAttempts()
                 .build());

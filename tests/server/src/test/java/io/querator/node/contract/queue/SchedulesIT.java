@@ -96,7 +96,9 @@ final class SchedulesIT {
                     StorageItemsSearchRequest.newBuilder().setQueueName(queue.name()))
                 .getItemsList())
         .isEmpty();
-    api.ok(Call.QUEUES_DELETE, QueuesDeleteRequest.newBuilder().setQueueName(queue.name()).setForce(true));
+    api.ok(
+        Call.QUEUES_DELETE,
+        QueuesDeleteRequest.newBuilder().setQueueName(queue.name()).setForce(true));
   }
 
   @Test

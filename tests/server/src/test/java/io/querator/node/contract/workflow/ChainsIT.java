@@ -164,7 +164,9 @@ public class ChainsIT extends ChainsContract {
     String id = calls.produce(source, "a");
     calls.split(calls.lease(source), "", to(target, "b"));
 
-    calls.client().deleteQueue(QueuesDeleteRequest.newBuilder().setQueueName(target).setForce(true).build());
+    calls
+        .client()
+        .deleteQueue(QueuesDeleteRequest.newBuilder().setQueueName(target).setForce(true).build());
 
     assertThat(calls.lease(source).item().getParts().getFailed()).isOne();
     assertThat(calls.parts(source, id))

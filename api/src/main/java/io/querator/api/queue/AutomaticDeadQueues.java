@@ -1,0 +1,126 @@
+package io.querator.api.queue;
+
+import io.querator.api.QueueLookup;
+import io.querator.api.field.Deadlines;
+import io.querator.api.quota.Quotas;
+import io.querator.client.Limits;
+import io.querator.client.QueueDeclaration;
+import io.querator.client.Text;
+import io.querator.cluster.Release;
+import io.querator.service.NodeService;
+import io.querator.service.Queues;
+import io.querator.service.ServedQueue;
+import io.querator.service.catalog.DefinitionResult;
+import io.querator.storage.catalog.DeadLetterRule;
+import io.querator.storage.catalog.QueueDefinition;
+import io.querator.storage.catalog.QueueRecord;
+import java.util.Optional;
+
+/// Gives a queue the dead-letter queue `NAME-dead` when its first item has died, unless it has
+/// another one or deletes its dead items. Until then the dead items wait in their partitions, which
+/// ask again from time to time. Thread-safe.
+public final class AutomaticDeadQueues {
+  private final NodeService service;
+  private final Quotas quotas;
+  private final NameLocks providing = new NameLocks();
+
+  public AutomaticDeadQueues(NodeService service, Quotas quotas) {
+    this.service = service;
+    this.quotas = quotas;
+  }
+
+  /// Creates the dead-letter queue if necessary, and names it in the queue's definition. It does
+  /// nothing while there is an [#obstacle]. Blocks.
+  void provide(String name, CreateQueueHandler creates) {
+    providing.run(
+        name,
+        () -> {
+          ServedQueue queue = service.queues().find(name);
+          return queue != null
+              && canProvide(queue.record())
+              && createIfAbsent(queue.record(), creates)
+              && assign(name);
+        });
+  }
+
+  private boolean canProvide(QueueRecord queue) {
+    return queue.definition().deadQueue().isEmpty()
+        && !queue.definition().dropsDead()
+        && obstacle(queue).isEmpty();
+  }
+
+  /// @return whether this node knows the dead-letter queue afterwards
+  private boolean createIfAbsent(QueueRecord queue, CreateQueueHandler creates) {
+    String dead = nameFor(queue);
+    if (service.queues().find(dead) == null) {
+      QueueDefinition definition =
+          creates.definition(QueueDeclaration.newDeadQueue(dead, queue.namespace()));
+      var _ = creates.create(dead, queue.namespace(), definition);
+    }
+    return new QueueLookup(service).knownUnlessNew(dead) != null;
+  }
+
+  private boolean assign(String name) {
+    DefinitionResult result =
+        service
+            .definitions()
+            .updateIfNeeded(
+                name,
+                stored -> Optional.of(stored).filter(this::canProvide).map(this::withDeadQueue),
+                new Deadlines(service.clock()).ofDefinition());
+    return result == DefinitionResult.DONE;
+  }
+
+  private QueueDefinition withDeadQueue(QueueRecord queue) {
+    boolean expiryChosen = queue.definition().deadLetters().expiryChosen();
+    return queue
+        .definition()
+        .withDeadQueue(nameFor(queue), new DeadLetterRule(false, true, expiryChosen));
+  }
+
+  public static String nameFor(QueueRecord queue) {
+    return queue.name() + DeadLetterRule.SUFFIX;
+  }
+
+  /// Returns why a queue cannot get its default dead-letter queue now, as the end of a sentence
+  /// about that dead-letter queue. It does not block.
+  public Optional<String> obstacle(QueueRecord queue) {
+    Queues queues = service.queues();
+    String name = nameFor(queue);
+    ServedQueue dead = queues.find(name);
+    if (queues.isDeadQueue(queue.name())) {
+      return Optional.of("is not created for a queue that is itself a dead-letter queue");
+    }
+    // Previous release: its nodes do not store the wish to delete dead items.
+    if (!service.clusterSupports(Release.V0_9)) {
+      return Optional.of("is not created until all nodes have been upgraded");
+    }
+    if (Text.utf8Bytes(name) > Limits.DEAD_QUEUE_BYTES_MAX) {
+      return Optional.of("would have too long a name");
+    }
+    if (queues.isDamaged(name)) {
+      return Optional.of("has a damaged definition");
+    }
+    if (dead == null) {
+      return obstacleToCreation(name, queue.namespace());
+    }
+    if (!dead.record().namespace().equals(queue.namespace())) {
+      return Optional.of("belongs to another namespace");
+    }
+    return dead.settings().keeping().topic() ? Optional.of("is a topic") : Optional.empty();
+  }
+
+  private Optional<String> obstacleToCreation(String name, String namespace) {
+    // A new queue would receive the dead items of those queues too.
+    if (service.queues().withDeadQueue(name).stream()
+        .anyMatch(other -> !other.record().namespace().equals(namespace))) {
+      return Optional.of("is the dead-letter queue of a queue in another namespace");
+    }
+    if (!quotas.takesQueues(namespace, 1)) {
+      return Optional.of("would exceed the namespace's quota of queues");
+    }
+    return service.definitions().roomFor(1, 1) == DefinitionResult.DONE
+        ? Optional.empty()
+        : Optional.of("would exceed queue.queues-max or queue.partitions-max");
+  }
+}

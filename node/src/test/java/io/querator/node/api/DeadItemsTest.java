@@ -1,0 +1,183 @@
+package io.querator.node.api;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import io.querator.client.Limits;
+import io.querator.cluster.Release;
+import io.querator.node.api.TestNode.Answer;
+import io.querator.storage.catalog.DeadLetterRule;
+import io.querator.storage.catalog.QueueDefinition;
+import io.querator.storage.catalog.QueueDefinition.Pause;
+import io.querator.storage.catalog.QueueDefinition.RetryRule;
+import java.time.Duration;
+import java.time.Instant;
+import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.Test;
+
+/// Dead items are deleted only if somebody has asked for that.
+class DeadItemsTest {
+  private static final String REQUIRED =
+      ",'lease_timeout':'1m','expire_timeout':'720h','requested_partitions':1";
+  private static final String NEVER = "876000h0m0s";
+
+  @AutoClose private TestNode node = new TestNode();
+
+  @Test
+  void retriesCountAndTheFirstDeathCreatesTheDeadLetterQueue() {
+    ok("queues.create", "jobs", REQUIRED + ",'max_attempts':2");
+    node.produce("jobs", "a");
+    retryNext("jobs", "");
+    assertThat(exists("jobs-dead")).isFalse();
+
+    retryNext("jobs", "");
+
+    awaitItems("jobs-dead", 1);
+    assertThat(info("jobs").path("dead_queue").asText()).isEqualTo("jobs-dead");
+    assertThat(expireTimeout("jobs-dead")).isEqualTo(NEVER);
+  }
+
+  @Test
+  void anEmptyDeadQueueDeletesThemAndSurvivesAnEdit() {
+    ok("queues.create", "jobs", REQUIRED + ",'dead_queue':''");
+    ok("queues.update", "jobs", ",'if_updated_at':" + info("jobs").path("updated_at"));
+
+    kill("jobs");
+
+    assertThat(scheduled("jobs")).isZero();
+    assertThat(exists("jobs-dead")).isFalse();
+  }
+
+  @Test
+  void theyWaitWithANoticeWhileTheDefaultNameCannotBeUsed() {
+    ok("queues.create", "jobs-dead", REQUIRED + ",'topic':true");
+    ok("queues.create", "jobs", REQUIRED);
+
+    kill("jobs");
+
+    awaitNotice("jobs", "is a topic");
+    ok("queues.put", "jobs", ",'dead_queue':'failed'");
+    awaitItems("failed", 1);
+  }
+
+  @Test
+  void aDeadLetterQueueKeepsAnItemThatDiesThereAndGetsNoQueueOfItsOwn() {
+    ok("queues.put", "jobs", "");
+
+    kill("jobs-dead");
+
+    awaitNotice("jobs-dead", "itself a dead-letter queue");
+    assertThat(exists("jobs-dead-dead")).isFalse();
+  }
+
+  @Test
+  void theyWaitWhileTheClusterHasANodeOfThePreviousRelease() {
+    node.close();
+    node = new TestNode(Release.V0_8);
+    ok("queues.create", "jobs", REQUIRED);
+
+    kill("jobs");
+
+    awaitNotice("jobs", "all nodes have been upgraded");
+    assertThat(exists("jobs-dead")).isFalse();
+  }
+
+  @Test
+  void aStoredDeadLetterQueueWithTheDefaultTimeoutKeepsItsOverdueItems() {
+    Duration timeout = DeadLetterRule.DEFAULT_EXPIRY;
+    QueueDefinition stored =
+        new QueueDefinition(
+            "", "", Duration.ofMinutes(1), timeout, 0, 1, RetryRule.NONE, Pause.NONE);
+    var _ =
+        node.service()
+            .definitions()
+            .create("failed", Limits.SYSTEM_NAMESPACE, stored, Long.MAX_VALUE / 2);
+    ok("queues.put", "jobs", ",'dead_queue':'failed'");
+    Instant overdue = Instant.now().minus(Duration.ofDays(1));
+
+    ok(
+        "storage/items.import",
+        "failed",
+        ",'items':[{'payload':'YQ==','created_at':'%s','expire_deadline':'%s'}]"
+            .formatted(overdue.minus(timeout), overdue));
+
+    assertThat(expireTimeout("failed")).isEqualTo(NEVER);
+    assertThat(node.lease("failed", 1, "5s").body().path("items")).hasSize(1);
+  }
+
+  @Test
+  void thirtyDaysCountIfTheyAreChosen() {
+    ok("queues.create", "failed", REQUIRED);
+    ok("queues.update", "failed", REQUIRED);
+    ok("queues.put", "jobs", ",'dead_queue':'failed'");
+    assertThat(expireTimeout("failed")).isEqualTo(NEVER);
+
+    ok("queues.update", "failed", ",'expire_timeout':'30d'");
+    ok("queues.put", "other-dead", ",'expire_timeout':'30d'");
+
+    assertThat(expireTimeout("failed")).isEqualTo("720h0m0s");
+    assertThat(expireTimeout("other-dead")).isEqualTo("720h0m0s");
+  }
+
+  @Test
+  void deadLettersExpireIfTheirQueueHasATimeout() {
+    ok("queues.put", "jobs", "");
+    ok("queues.put", "jobs-dead", ",'lease_timeout':'1ms','expire_timeout':'1ms'");
+
+    kill("jobs");
+
+    await().until(() -> scheduled("jobs") == 0);
+    awaitItems("jobs-dead", 0);
+    assertThat(scheduled("jobs-dead")).isZero();
+  }
+
+  private void kill(String queue) {
+    node.produce(queue, "a");
+    retryNext(queue, ",'dead':true");
+  }
+
+  private void retryNext(String queue, String fields) {
+    String id = node.lease(queue, 1, "10s").body().at("/items/0/id").asText();
+    ok("queue.retry", queue, ",'partition':0,'items':[{'id':'" + id + "'" + fields + "}]");
+  }
+
+  private void awaitItems(String queue, int count) {
+    await()
+        .until(() -> exists(queue) && node.stats(queue).at("/partitions/0/total").asInt() == count);
+  }
+
+  private void awaitNotice(String queue, String cause) {
+    await().until(() -> ok("queue.explain", queue, "").path("answer").asText().contains(cause));
+    assertThat(ok("queue.explain", queue, "").at("/figures/notices").toString())
+        .contains("stalled");
+    assertThat(scheduled(queue)).isOne();
+  }
+
+  private int scheduled(String queue) {
+    return node.stats(queue).at("/partitions/0/scheduled").asInt();
+  }
+
+  private boolean exists(String queue) {
+    return post("queues.info", queue, "").status() == 200;
+  }
+
+  private String expireTimeout(String queue) {
+    return info(queue).path("expire_timeout").asText();
+  }
+
+  private JsonNode info(String queue) {
+    return ok("queues.info", queue, "");
+  }
+
+  private JsonNode ok(String call, String queue, String fields) {
+    Answer answer = post(call, queue, fields);
+    assertThat(answer.status()).as("%s: %s", call, answer.body()).isEqualTo(200);
+    return answer.body();
+  }
+
+  private Answer post(String call, String queue, String fields) {
+    String body = "{'queue_name':'" + queue + "'" + fields + "}";
+    return node.postWith("/v1/" + call, body, "Accept", "application/json;fields=all");
+  }
+}
