@@ -31,11 +31,6 @@ final class LegacyHost implements StepErrors, Host {
     return caught.replay(new RecordedCall(step, call));
   }
 
-  /// Rejects the job if `thrown` is an error that [#replay] has returned.
-  void rejectIfEscaped(Throwable thrown) {
-    caught.rejectIfEscaped(thrown);
-  }
-
   @Override
   public void beforeAction() {
     errors.beforeAction(RunningStep.current() != null);

@@ -23,7 +23,7 @@ import org.jspecify.annotations.Nullable;
 final class StrictErrors implements StepErrors {
   private final Attempt attempt;
   private final FailedSteps failedSteps;
-  private final LegacyHost inherited;
+  private final FailedRecords failedRecords;
   private final Queue<Failure> failures = new ConcurrentLinkedQueue<>();
 
   /// The longest delay that a step with `attempts` has asked for.
@@ -35,16 +35,15 @@ final class StrictErrors implements StepErrors {
   /// The error of an outermost step without `attempts`.
   private record Failure(RunningStep running, Throwable error) {}
 
-  /// @param inherited replays the errors that the job has stored before its code moved to 0.6
-  StrictErrors(Attempt attempt, FailedSteps failedSteps, LegacyHost inherited) {
+  StrictErrors(Attempt attempt, FailedSteps failedSteps, FailedRecords failedRecords) {
     this.attempt = attempt;
     this.failedSteps = failedSteps;
-    this.inherited = inherited;
+    this.failedRecords = failedRecords;
   }
 
   @Override
   public Optional<Throwable> replay(Step<?> step, int call) {
-    return inherited.replay(step, call);
+    return failedRecords.replay(step, call);
   }
 
   @Override
@@ -132,7 +131,7 @@ final class StrictErrors implements StepErrors {
   @Override
   public void conclude(@Nullable Throwable thrown, boolean waiting) {
     if (thrown != null) {
-      inherited.rejectIfEscaped(thrown);
+      failedRecords.rejectIfEscaped(thrown);
     }
     if (failures.isEmpty() || recorded.getAndSet(true)) {
       return;

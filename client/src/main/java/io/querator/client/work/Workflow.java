@@ -16,7 +16,9 @@ record Workflow(
     FailedSteps failed = new FailedSteps(attempt, records);
     LegacyHost legacy = new LegacyHost(attempt, records, failed);
     StepErrors errors =
-        attempt.rules.since06() ? new StrictErrors(attempt, failed, legacy) : legacy;
+        attempt.rules.since06()
+            ? new StrictErrors(attempt, failed, new FailedRecords(attempt, records))
+            : legacy;
     Steps steps =
         new Steps(
             attempt,

@@ -64,6 +64,7 @@
 ///   `StepBatcher`
 /// - The values of steps: `StoredValues`
 /// - The errors and retries of steps: `StepErrors`, `StrictErrors`, `FailedSteps`, `QueueTimes`
+/// - Reads the checkpoints `querator:failed:N:STEP`: `FailedRecords`, `FailedRecord`
 /// - Pauses, and waits for signals: `Waits`, `AcceptedSignals`
 /// - Joins: `Gathers`
 /// - Loops: `Loop`, `Loops`

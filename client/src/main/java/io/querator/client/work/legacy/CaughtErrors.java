@@ -200,18 +200,6 @@ public final class CaughtErrors {
     }
   }
 
-  /// For a worker of 0.6, which replays stored errors but never withdraws them: rejects the job if
-  /// the handler has let one of them escape.
-  public synchronized void rejectIfEscaped(Throwable thrown) {
-    for (Failure failure : failures) {
-      if (!(thrown instanceof Reject) && host.causes(thrown).anyMatch(failure::is)) {
-        throw reject(
-            "%s cannot run again, because an earlier attempt has caught its error and continued (%s); catch that error, or restart the job"
-                .formatted(failure.step.description(), host.describe(failure.error)));
-      }
-    }
-  }
-
   private Error reject(String reason) {
     return host.fail(new Reject(reason));
   }
