@@ -4,7 +4,6 @@ import io.querator.client.work.Item;
 import io.querator.client.work.NewItem;
 import io.querator.client.work.Producer;
 import io.querator.client.work.Results;
-import io.querator.client.work.Strictness;
 import io.querator.client.work.Worker;
 import java.net.URI;
 import java.time.Duration;
@@ -23,7 +22,7 @@ public class Report {
     URI url = URI.create(System.getenv().getOrDefault("QUERATOR_URL", "http://localhost:2319"));
     try (QueratorClient client = QueratorClient.to(url)) {
       client.putQueue(QueuesPutRequest.newBuilder().setQueueName("java-reports").setKeep("24h").build());
-      Worker.Builder builder = Worker.builder(client, "java-reports").strict(Strictness.V0_6);
+      Worker.Builder builder = Worker.builder(client, "java-reports");
       try (Worker worker = builder.handle(Integer.class, Report::report).build().start();
           Producer reports = Producer.to(client, "java-reports")) {
         String id = reports.produce(NewItem.json(2026)).id();

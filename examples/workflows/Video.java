@@ -5,7 +5,6 @@ import io.querator.client.work.NewItem;
 import io.querator.client.work.Producer;
 import io.querator.client.work.Reject;
 import io.querator.client.work.Results;
-import io.querator.client.work.Strictness;
 import io.querator.client.work.Worker;
 import java.net.URI;
 import java.time.Duration;
@@ -31,7 +30,6 @@ public class Video {
       client.putQueue(QueuesPutRequest.newBuilder().setQueueName("java-videos").setKeep("1h").build());
       Worker.Builder builder =
           Worker.builder(client, "java-videos")
-              .strict(Strictness.V0_6)
               .handle("video", String.class, Video::video)
               .handle("segment", Integer.class, item -> item.setResult(item.payload() + ".ts"))
               .concurrency(50);

@@ -7,7 +7,6 @@ import io.querator.client.task.TaskQueue;
 import io.querator.client.task.Tasks;
 import io.querator.client.work.FakeNode;
 import io.querator.client.work.Item;
-import io.querator.client.work.Strictness;
 import io.querator.client.work.Worker;
 import java.time.Duration;
 import java.time.OffsetDateTime;
@@ -83,7 +82,7 @@ public class Values {
 
   static <P> void send(FakeNode node, TaskQueue queue, Class<P> type, P payload) {
     ObjectTask<P, Void> task = queue.objectTask(type.getSimpleName(), type);
-    try (Tasks tasks = Tasks.strict(node.client(), Strictness.V0_6)) {
+    try (Tasks tasks = new Tasks(node.client())) {
       Worker worker =
           tasks.worker().handleVoid(task, item -> System.out.println(item.payload())).build();
       tasks.enqueue(task, payload);
@@ -97,7 +96,7 @@ public class Values {
     JsonMapper mapper =
         JsonMapper.builder().propertyNamingStrategy(PropertyNamingStrategies.SNAKE_CASE).build();
     ObjectTask<Label, Void> task = queue.objectTask("print", Label.class);
-    try (Tasks tasks = Tasks.strict(node.client(), Strictness.V0_6, mapper)) {
+    try (Tasks tasks = new Tasks(node.client(), mapper)) {
       tasks.enqueue(task, new Label("10115", 2));
       node.run(tasks.worker().handleVoid(task, item -> System.out.println(item.payload())).build());
     }
@@ -123,7 +122,7 @@ public class Values {
     Task<Parcel, Void> task = queue.task("ship", Parcel.class);
     OldParcel old = new OldParcel(30, OffsetDateTime.parse("2027-01-01T00:30+01:00"));
     try (FakeNode node = new FakeNode().crashAfterEachStep();
-        Tasks tasks = Tasks.strict(node.client(), Strictness.V0_6)) {
+        Tasks tasks = new Tasks(node.client())) {
       Job<Void> job = tasks.enqueue(queue.task("ship", OldParcel.class), old);
       node.run(tasks.worker().handleVoid(task, Values::ship).build());
       System.out.println(job.status().item().getError());

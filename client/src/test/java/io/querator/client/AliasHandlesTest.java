@@ -6,7 +6,6 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.querator.client.task.Job;
 import io.querator.client.task.TaskQueue;
 import io.querator.client.task.Tasks;
-import io.querator.client.work.Strictness;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
@@ -14,7 +13,7 @@ import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/// What a handle of 0.6 reports if the nodes cannot wait for the outbox.
+/// What a handle reports if the nodes cannot wait for the outbox.
 @Tag("slow")
 final class AliasHandlesTest {
   record Order() {}
@@ -26,7 +25,7 @@ final class AliasHandlesTest {
       new QueratorClient(
           ClientSettings.builder(List.of(node.uri())).callTimeout(Duration.ofSeconds(5)).build());
 
-  @AutoClose private final Tasks tasks = Tasks.strict(client, Strictness.V0_6);
+  @AutoClose private final Tasks tasks = new Tasks(client);
   private final Job<Void> job =
       tasks.jobByAlias(TaskQueue.named("q").task("order", Order.class), "a");
 

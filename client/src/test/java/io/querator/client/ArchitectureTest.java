@@ -52,15 +52,6 @@ class ArchitectureTest {
               "sun.misc");
 
   @ArchTest
-  static final ArchRule ONE_CLASS_REACHES_THE_LEGACY_PACKAGE =
-      classes()
-          .that()
-          .resideInAPackage("..work.legacy")
-          .should()
-          .onlyHaveDependentClassesThat()
-          .haveNameMatching(".*[.]work[.](legacy[.]|LegacyHost).*");
-
-  @ArchTest
   static final ArchRule ITS_MESSAGES_KNOW_NOTHING_ELSE =
       classes()
           .that()

@@ -3,7 +3,6 @@ package io.querator.client.task;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import com.google.protobuf.Timestamp;
-import io.querator.client.Call;
 import io.querator.client.GoDuration;
 import io.querator.client.QueratorClient;
 import io.querator.client.QueratorException;
@@ -159,44 +158,27 @@ public final class Job<R> implements JobHandle {
         type);
   }
 
-  private boolean waitsForOutbox(Name job) {
-    return rules.since06() && !job.alias().isEmpty();
+  private static boolean waitsForOutbox(Name job) {
+    return !job.alias().isEmpty();
   }
 
   private void checkKind(QueueItem found) {
     String kind = found.getItem().getKind();
     if (!expectedKind.isEmpty() && !found.getState().equals("gone") && !kind.equals(expectedKind)) {
-      rules.refuse(
+      throw new IllegalStateException(
           "the alias belongs to a job of the kind '%s', not '%s'; give each task its own aliases"
-              .formatted(kind, expectedKind),
-          queue);
+              .formatted(kind, expectedKind));
     }
   }
 
   /// Names the job for a call that changes it. Once its kind is checked, that is its id, because
   /// another job can take the alias at any time.
   private Name target() {
-    if (expectedKind.isEmpty() || !rules.since06()) {
+    if (expectedKind.isEmpty()) {
       return name;
     }
     Status status = status();
     return status.state() == JobState.GONE ? name : new Name(status.item().getOrigin(), "");
-  }
-
-  /// The modes before 0.6 look a job up only to warn, so their key may lack the permission for it.
-  private void warnOfAnotherKind() {
-    if (expectedKind.isEmpty() || rules.since06()) {
-      return;
-    }
-    try {
-      checkKind(
-          client.call(
-              Call.QUEUE_WAIT,
-              QueueWaitRequest.newBuilder().setQueueName(queue).setAlias(name.alias()).build(),
-              Duration.ofSeconds(2)));
-    } catch (QueratorException e) {
-      // The call that follows reports every problem that concerns it.
-    }
   }
 
   static <R> R decode(TaskRules rules, String result, Class<R> type) {
@@ -261,7 +243,6 @@ public final class Job<R> implements JobHandle {
 
   /// @param reason is passed to a running handler, and to those who wait for the result
   public CancelOutcome cancel(String reason) {
-    warnOfAnotherKind();
     Name target = target();
     QueueCancelRequest.Builder request =
         QueueCancelRequest.newBuilder()
@@ -274,9 +255,6 @@ public final class Job<R> implements JobHandle {
     QueueCancelResponse response =
         client.cancel(request.setAfterOutbox(waitsForOutbox(target)).build());
     JobState state = JobState.of(response.getItems(0).getState());
-    if (state == JobState.GONE && !name.alias().isEmpty() && !rules.since06()) {
-      rules.refuse("a cancel by alias found no job, and did not look for it in an outbox", queue);
-    }
     return new CancelOutcome(state, response.getSkippedQueuesList());
   }
 
@@ -291,8 +269,7 @@ public final class Job<R> implements JobHandle {
 
   /// Like [#signal], and also reports whether the job is dead.
   public SignalOutcome sendSignal(String signal, Object value) {
-    String json =
-        rules.check(rules.item("signal", value), queue).message().getBytes().toStringUtf8();
+    String json = rules.item("signal", value).message().getBytes().toStringUtf8();
     Name target = target();
     QueueSignalRequest.Builder request =
         QueueSignalRequest.newBuilder()

@@ -21,9 +21,6 @@ import java.util.function.UnaryOperator;
 /// static final ObjectTask<Mail, Void> MAIL = SHOP.objectTask("mail", Mail.class);
 /// ```
 ///
-/// A task from [TaskQueue#objectTask] refuses, in every mode, a payload that would not arrive as it
-/// was sent.
-///
 /// @param <P> the payload, which is sent as a JSON object
 /// @param <R> the result, which is stored as JSON
 public sealed class ObjectTask<P, R> permits Task {
@@ -158,15 +155,13 @@ public sealed class ObjectTask<P, R> permits Task {
   /// [follow-up][io.querator.client.work.Item#then]. If your tasks have their own mapper, use
   /// [Tasks#item] instead.
   public NewItem item(P payload) {
-    // The worker that sends the item may have any strictness.
-    return item(payload, false, TaskRules.SINCE_06);
+    return item(payload, TaskRules.NONE);
   }
 
-  /// @param strict the default of [NewItem#protectStarted]
-  NewItem item(P payload, boolean strict, TaskRules rules) {
-    NewItem given = options.apply(encode(payload, rules).protectStarted(strict));
+  NewItem item(P payload, TaskRules rules) {
+    NewItem given = options.apply(encode(payload, rules).protectStarted(true));
     QueueProduceItem fields = given.message();
-    // Older nodes refuse the field, so it is sent only where it has an effect.
+    // The field is sent only where it has an effect.
     boolean uniqueWhileWaiting =
         fields.getUnique().isEmpty()
             ? !fields.getUniqueKey().isEmpty()
@@ -184,33 +179,25 @@ public sealed class ObjectTask<P, R> permits Task {
   }
 
   private NewItem encode(P payload, TaskRules rules) {
-    TaskRules all = signature.rules().plus(rules);
-    if (this instanceof Task) {
-      return all.item("payload", payload);
-    }
-    TaskRules checked = all.plus(TaskRules.SINCE_06);
-    return checked.check(checked.item("payload", payload, signature.payload()), queue());
+    return signature.rules().plus(rules).item("payload", payload, signature.payload());
   }
 
-  /// Returns a job of this task as a row for the outbox table. [Tasks#outboxRow] also applies the
-  /// checks of its strictness, and its mapper.
+  /// Returns a job of this task as a row for the outbox table. If your tasks have their own mapper,
+  /// use [Tasks#outboxRow] instead.
   ///
   /// @throws IllegalArgumentException if a node with the default limits would refuse the row
   public OutboxRow outboxRow(P payload) {
-    return outboxRow(payload, false, TaskRules.NONE);
+    return outboxRow(payload, TaskRules.NONE);
   }
 
-  OutboxRow outboxRow(P payload, boolean strict, TaskRules rules) {
-    return OutboxRow.strict(queue(), rules.check(item(payload, strict, rules), queue()));
+  OutboxRow outboxRow(P payload, TaskRules rules) {
+    return OutboxRow.of(queue(), item(payload, rules));
   }
 
   /// Refuses a task that a worker with these options could not run.
   void checkDefinition(TaskRules rules) {
-    // Earlier releases have accepted every record.
-    if (!(this instanceof Task)) {
-      rules.checkPayloadType(signature.payload());
-    }
-    timing.payload().ifPresent(payload -> rules.check(encode(payload, rules), queue()));
+    rules.checkPayloadType(signature.payload());
+    timing.payload().ifPresent(payload -> encode(payload, rules));
   }
 
   /// Reads the results of parts that are jobs of this task, in the order of the split.
@@ -231,8 +218,8 @@ public sealed class ObjectTask<P, R> permits Task {
   }
 
   /// A produce or a schedule names the queue in its request, and not in its items.
-  NewItem itemWithoutQueue(P payload, boolean strict, TaskRules rules) {
-    return item(payload, strict, rules).queue("");
+  NewItem itemWithoutQueue(P payload, TaskRules rules) {
+    return item(payload, rules).queue("");
   }
 
   boolean pausesSchedule() {
@@ -252,7 +239,7 @@ public sealed class ObjectTask<P, R> permits Task {
 
   /// A schedule has its own times, and skips a run while the previous job is not done.
   private QueueProduceItem.Builder scheduledItem(P payload, TaskRules rules) {
-    return itemWithoutQueue(payload, false, rules).message().toBuilder()
+    return itemWithoutQueue(payload, rules).message().toBuilder()
         .clearDelay()
         .clearEnqueueAt()
         .clearUnique()

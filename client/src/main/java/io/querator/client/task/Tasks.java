@@ -7,9 +7,7 @@ import io.querator.client.work.JsonValues;
 import io.querator.client.work.NewItem;
 import io.querator.client.work.OutboxRow;
 import io.querator.client.work.Producer;
-import io.querator.client.work.Strictness;
 import io.querator.client.work.TaskRules;
-import io.querator.client.work.Worker;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -21,51 +19,35 @@ import tools.jackson.databind.json.JsonMapper;
 /// that their jobs are batched. Close it before its client, which it leaves open.
 public final class Tasks implements AutoCloseable {
   private final QueratorClient client;
-  private final boolean strict;
   private final TaskRules rules;
-  private final ArgumentChecks checks;
 
   /// Guarded by this object's lock, as is `closed`.
   private final Map<String, Producer> producers = new HashMap<>();
 
   private boolean closed;
 
-  /// Creates tasks that only log a warning for what [#strict] refuses.
   public Tasks(QueratorClient client) {
-    this(client, false, TaskRules.NONE);
+    this(client, TaskRules.NONE);
   }
 
-  private Tasks(QueratorClient client, boolean strict, TaskRules rules) {
-    this.client = requireNonNull(client, "client");
-    this.strict = strict;
-    this.rules = rules;
-    this.checks = new ArgumentChecks(strict);
-  }
-
-  /// Creates tasks that refuse what could silently change a value. Their workers are
-  /// [strict][Worker.Builder#strict], and an argument that is declared as `Object` or with a raw
-  /// type may contain only strings, numbers, booleans, lists, and maps with string keys. The unique
-  /// jobs that they enqueue [protect a workflow that has begun][NewItem#protectStarted].
-  public static Tasks strict(QueratorClient client) {
-    return new Tasks(client, true, TaskRules.NONE);
-  }
-
-  /// Creates tasks with all checks of a release. Use this in new programs.
-  public static Tasks strict(QueratorClient client, Strictness strictness) {
-    return new Tasks(client, true, TaskRules.of(requireNonNull(strictness, "strictness")));
-  }
-
-  /// Like [#strict(QueratorClient, Strictness)], with the modules and settings of your own mapper
-  /// for payloads, results, signals and the values of steps and loops. Producers and workers need
-  /// the same settings. Changing them changes how waiting jobs are read.
+  /// Uses the modules and settings of your own mapper for payloads, results, signals and the values
+  /// of steps and loops. Producers and workers need the same settings. Changing them changes how
+  /// waiting jobs are read.
   ///
   /// @throws IllegalArgumentException if the mapper has default typing
-  public static Tasks strict(QueratorClient client, Strictness strictness, JsonMapper mapper) {
-    return new Tasks(client, true, TaskRules.of(strictness).with(JsonValues.of(mapper)));
+  public Tasks(QueratorClient client, JsonMapper mapper) {
+    this(client, TaskRules.NONE.with(JsonValues.of(mapper)));
+  }
+
+  private Tasks(QueratorClient client, TaskRules rules) {
+    this.client = requireNonNull(client, "client");
+    this.rules = rules;
   }
 
   /// Blocks until the job is stored durably. A missing queue is created, but an existing queue is
   /// never changed.
+  ///
+  /// @throws IllegalArgumentException if the payload would not arrive as it was sent
   public <P extends Record, R> Job<R> enqueue(Task<P, R> task, P payload) {
     return enqueue((ObjectTask<P, R>) task, payload);
   }
@@ -82,7 +64,8 @@ public final class Tasks implements AutoCloseable {
 
   /// The same, for a payload of any class.
   public <P, R> List<Job<R>> enqueueAll(ObjectTask<P, R> task, List<P> payloads) {
-    List<NewItem> items = payloads.stream().map(payload -> checkedItem(task, payload)).toList();
+    List<NewItem> items =
+        payloads.stream().map(payload -> task.itemWithoutQueue(payload, rules)).toList();
     return producer(task).produceAll(items).stream()
         .map(produced -> job(task, produced.id()))
         .toList();
@@ -99,7 +82,7 @@ public final class Tasks implements AutoCloseable {
 
   /// The same, for a payload of any class.
   public <P, R> CompletableFuture<Job<R>> enqueueAsync(ObjectTask<P, R> task, P payload) {
-    return send(task, checkedItem(task, payload));
+    return send(task, task.itemWithoutQueue(payload, rules));
   }
 
   private <R> CompletableFuture<Job<R>> send(ObjectTask<?, R> task, NewItem item) {
@@ -111,30 +94,22 @@ public final class Tasks implements AutoCloseable {
   ///
   /// @throws IllegalArgumentException if a node with the default limits would refuse the job
   public <P, R> Supplier<CompletableFuture<Job<R>>> prepare(ObjectTask<P, R> task, P payload) {
-    NewItem item = checkedItem(task, payload);
+    NewItem item = task.itemWithoutQueue(payload, rules);
     TaskRules.checkLimits(item);
     return () -> send(task, item);
   }
 
   /// Returns a job for use as a part or a follow-up, written with this object's mapper.
   public <P> NewItem item(ObjectTask<P, ?> task, P payload) {
-    return rules.check(task.item(payload, false, rules), task.queue());
-  }
-
-  private <P> NewItem checkedItem(ObjectTask<P, ?> task, P payload) {
-    NewItem item = task.itemWithoutQueue(payload, strict, rules);
-    if (!rules.since06() && payload instanceof Record arguments) {
-      checks.check(arguments);
-    }
-    return rules.check(item, task.queue());
+    return task.item(payload, rules);
   }
 
   /// Returns a job as a row for the outbox table.
   ///
-  /// @throws IllegalArgumentException if a node with the default limits would refuse the row, or,
-  ///   with [Strictness#V0_6], if the payload would not arrive unchanged
+  /// @throws IllegalArgumentException if a node with the default limits would refuse the row, or if
+  ///   the payload would not arrive unchanged
   public <P> OutboxRow outboxRow(ObjectTask<P, ?> task, P payload) {
-    return task.outboxRow(payload, strict, rules);
+    return task.outboxRow(payload, rules);
   }
 
   /// Returns the handle of a job whose [Job#id()] you have stored. It contacts no node.
@@ -148,8 +123,8 @@ public final class Tasks implements AutoCloseable {
         .with("", rules.plus(task.signature.rules()));
   }
 
-  /// Returns the handle of the latest job with an alias. The job may still be in the outbox. With
-  /// [Strictness#V0_6], the handle throws [IllegalStateException] if that job has another kind.
+  /// Returns the handle of the latest job with an alias. The job may still be in the outbox. The
+  /// handle throws [IllegalStateException] if that job has another kind.
   public <R> Job<R> jobByAlias(Task<?, R> task, String alias) {
     return jobByAlias((ObjectTask<?, R>) task, alias);
   }
@@ -162,9 +137,7 @@ public final class Tasks implements AutoCloseable {
 
   /// Begins a worker for the queues of the tasks that you then give it.
   public TaskWorkerBuilder worker() {
-    TaskWorkerBuilder builder = new TaskWorkerBuilder(client, rules);
-
-    return strict ? builder.configure(Worker.Builder::strict) : builder;
+    return new TaskWorkerBuilder(client, rules);
   }
 
   private synchronized Producer producer(ObjectTask<?, ?> task) {

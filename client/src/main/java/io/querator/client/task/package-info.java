@@ -8,7 +8,6 @@
 /// - Defines tasks and enqueues their jobs: `Tasks`, `TaskQueue`, `Task`, `ObjectTask`
 /// - A task's retries and schedule: `Retries`, `Timing`, `Overlap`
 /// - The handle of a job: `Job`, `JobPhase`, `JobState`
-/// - Checks a payload's undeclared types in the modes before 0.6: `ArgumentChecks`
 /// - Builds a worker: `TaskWorkerBuilder`
 /// - Declares queues, failure handlers and schedules when a worker starts: `Declarations`,
 ///   `Registration`, `ChangeLog`

@@ -29,7 +29,7 @@ final class AcceptedSignals {
   }
 
   void accept(String signal) {
-    if (attempt.rules.since06() && !recorded().contains(signal)) {
+    if (!recorded().contains(signal)) {
       unrecorded.add(signal);
     }
   }
@@ -38,11 +38,8 @@ final class AcceptedSignals {
   ///
   /// @param problem names the field, and has no values
   void refuse(String signal, String problem) {
-    if (!attempt.rules.since06()) {
-      return;
-    }
     if (recorded().contains(signal)) {
-      attempt.workflow().unreadable().report("the signal '" + signal + "'", problem);
+      throw attempt.workflow().unreadable().report("the signal '" + signal + "'", problem);
     }
     refused.put(signal, problem);
   }

@@ -34,15 +34,11 @@ final class Attempt {
   volatile QueueLeaseItem leased;
 
   volatile @Nullable String cancelMessage;
-  volatile boolean strict;
   volatile TaskRules rules = TaskRules.NONE;
   volatile BooleanSupplier inTransaction = Handlers.NO_TRANSACTION;
 
   /// The result type of the task, if it has one.
   volatile @Nullable Class<?> resultType;
-
-  /// The handler's own limit of attempts.
-  volatile int attemptsMax = Integer.MAX_VALUE;
 
   /// Set if the job was given back because this worker cannot read it: the time until which it
   /// would do so again.
@@ -112,9 +108,8 @@ final class Attempt {
     this.outputs = outputs;
   }
 
-  void joinBatch(BatchLog log, boolean isStrict, TaskRules workerRules) {
+  void joinBatch(BatchLog log, TaskRules workerRules) {
     batchLog = log;
-    strict = isStrict;
     rules = workerRules;
   }
 
@@ -125,7 +120,7 @@ final class Attempt {
   /// Returns the state for a further call of a batch handler, without a mark or a cancellation.
   Attempt again() {
     Attempt next = new Attempt(queue, leased, store, outputs);
-    next.joinBatch(requireNonNull(batchLog), strict, rules);
+    next.joinBatch(requireNonNull(batchLog), rules);
     return next;
   }
 
@@ -182,13 +177,9 @@ final class Attempt {
     finish(thrown);
   }
 
-  /// Runs a handler for a wrapper that judges its errors. Since 0.6, those include a step's error
-  /// that the handler has caught.
+  /// Runs a handler for a wrapper that judges its errors. Those include a step's error that the
+  /// handler has caught.
   void revealErrors(Middleware.Next handler) throws Exception {
-    if (!rules.since06()) {
-      handler.proceed();
-      return;
-    }
     supervise(handler);
     if (isWaiting()) {
       throw unwind();
@@ -211,22 +202,7 @@ final class Attempt {
     if (outcome.equals(unstorableResult)) {
       throw new Reject("the result cannot be stored: " + outcome.getMessage());
     }
-    throw Throwables.rethrow(unwrapVerdict(outcome));
-  }
-
-  /// Returns the [Verdict] that a lambda has wrapped in another exception, or else `thrown`. The
-  /// modes before 0.6 only warn.
-  Throwable unwrapVerdict(Throwable thrown) {
-    Throwable inner = Throwables.verdictIn(thrown).orElse(thrown);
-    if (rules.since06()) {
-      return inner;
-    }
-    if (inner instanceof Reject && !(Throwables.unwrap(thrown) instanceof Reject)) {
-      Log.warnOnce(
-          "a Reject that is wrapped in another exception is retried; use Strictness.V0_6, or onceUnchecked",
-          queue);
-    }
-    return thrown;
+    throw Throwables.rethrow(Throwables.unwrapVerdict(outcome));
   }
 
   /// Waits for the running steps, and stores what the next attempt has to know.
@@ -294,9 +270,8 @@ final class Attempt {
     }
   }
 
-  /// Checks the payloads of parts or follow-ups.
   void checkItems(List<NewItem> items) {
-    items.forEach(item -> rules.check(item, queue));
+    items.forEach(rules::checkMapper);
   }
 
   /// Continues after a wait that has not left the handler.
@@ -319,8 +294,8 @@ final class Attempt {
     return fail(new Reject(reason));
   }
 
-  /// Lets the running steps finish with their inner steps, but starts nothing else. [StrictErrors]
-  /// or [Unreadable] then decides how the attempt ends.
+  /// Lets the running steps finish with their inner steps, but starts nothing else. [StepErrors] or
+  /// [Unreadable] then decides how the attempt ends.
   synchronized void halt() {
     halted = true;
     markCreator();
@@ -346,10 +321,6 @@ final class Attempt {
     return failure != null || closed || cancelled.isDone();
   }
 
-  boolean isLast() {
-    return leased.getAttempts() >= attemptsMax || leased.getLastAttempt();
-  }
-
   void checkNotEnded() {
     checkNotClosed();
     // A step that was running at a wait or a halt finishes, together with the steps inside it.
@@ -360,15 +331,14 @@ final class Attempt {
       if (halted) {
         markCreator();
       }
-      throw enclosing == null && rules.since06() ? new Unwind(this) : unwind();
+      throw enclosing == null ? new Unwind(this) : unwind();
     }
   }
 
-  /// Whether, since 0.6, this thread runs inner steps for a step that can still succeed.
+  /// Whether this thread runs inner steps for a step that can still succeed.
   private synchronized boolean worksForRunningStep() {
     RunningStep creator = RunningStep.creatorOfThread();
-    return rules.since06()
-        && creator != null
+    return creator != null
         && running.contains(creator)
         && !creator.incomplete
         && !creator.unwound

@@ -39,7 +39,7 @@ record BatchCall(Handlers handlers, @Nullable BatchRoute<?> route, List<Held> it
             ? new Returned(marks(stackTraces), trace)
             : new Thrown(failure(thrown, stackTraces), trace);
     if (process != null) {
-      process.endHandler(result instanceof Thrown one ? one.failure().error() : null, rules());
+      process.endHandler(result instanceof Thrown one ? one.failure().error() : null);
     }
     return result;
   }
@@ -81,13 +81,8 @@ record BatchCall(Handlers handlers, @Nullable BatchRoute<?> route, List<Held> it
     return marks;
   }
 
-  private Failure failure(Throwable thrown, boolean stackTraces) {
-    Throwable error = Throwables.normalize(items.get(0).item.attempt().unwrapVerdict(thrown));
-    return new Failure(
-        error, stackTraces ? Ending.withStackTrace(error, rules()) : Ending.of(error, rules()));
-  }
-
-  private TaskRules rules() {
-    return handlers.rules();
+  private static Failure failure(Throwable thrown, boolean stackTraces) {
+    Throwable error = Throwables.normalize(Throwables.unwrapVerdict(thrown));
+    return new Failure(error, stackTraces ? Ending.withStackTrace(error) : Ending.of(error));
   }
 }

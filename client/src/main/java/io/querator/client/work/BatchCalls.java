@@ -38,7 +38,7 @@ final class BatchCalls {
 
   /// Adds an item before the first call. The item before it in its group has it as its follower.
   void add(Held held) {
-    held.item.attempt().joinBatch(log, handlers.strict(), handlers.rules());
+    held.item.attempt().joinBatch(log, handlers.rules());
     items.add(held);
   }
 

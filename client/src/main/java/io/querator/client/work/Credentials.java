@@ -49,7 +49,7 @@ final class Credentials {
           ? thrown
           : copy;
     } catch (RuntimeException | StackOverflowError unprintable) {
-      return new MaskedException(Throwables.describe(thrown, Credentials::mask));
+      return new MaskedException(Throwables.describe(thrown));
     }
   }
 

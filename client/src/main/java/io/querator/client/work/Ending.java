@@ -44,23 +44,19 @@ public record Ending(Kind kind, String error, @Nullable Duration delay) {
   }
 
   /// Returns the outcome for an exception that a handler has thrown.
-  static Ending of(Throwable thrown, TaskRules rules) {
+  static Ending of(Throwable thrown) {
     return thrown instanceof Verdict verdict
-        ? verdict.ending().masked(rules)
-        : retried(Throwables.describe(thrown, rules::mask));
+        ? verdict.ending().masked()
+        : retried(Throwables.describe(thrown));
   }
 
-  private Ending masked(TaskRules rules) {
-    return new Ending(kind, rules.mask(error), delay);
-  }
-
-  static Ending withStackTrace(Throwable thrown) {
-    return withStackTrace(thrown, TaskRules.NONE);
+  private Ending masked() {
+    return new Ending(kind, Credentials.mask(error), delay);
   }
 
   /// Like [#of], with the stack trace of a failure after the first line of its error.
-  static Ending withStackTrace(Throwable thrown, TaskRules rules) {
-    Ending ending = of(thrown, rules);
+  static Ending withStackTrace(Throwable thrown) {
+    Ending ending = of(thrown);
     int room = Limits.ITEM_ERROR_BYTES_MAX - Text.utf8Bytes(ending.error);
     return thrown instanceof Verdict
         ? ending

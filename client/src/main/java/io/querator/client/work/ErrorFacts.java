@@ -39,7 +39,7 @@ final class ErrorFacts {
     String code = first(chain, CODE, ErrorFacts::asText);
     return new StepFailure(
         Ending.storable(error.getClass().getSimpleName(), NAME_BYTES_MAX),
-        Ending.storable(rules.mask(message(error, body)), MESSAGE_BYTES_MAX),
+        Ending.storable(Credentials.mask(message(error, body)), MESSAGE_BYTES_MAX),
         first(chain, STATUS, ErrorFacts::asStatus),
         code == null ? null : Ending.storable(code, NAME_BYTES_MAX),
         body == null || !rules.failureBody() ? null : Ending.storable(body, BODY_BYTES_MAX));
@@ -54,7 +54,7 @@ final class ErrorFacts {
   }
 
   /// Reads a number, or an object such as Spring's `HttpStatus`, as an HTTP status.
-  static @Nullable Integer asStatus(@Nullable Object value) {
+  private static @Nullable Integer asStatus(@Nullable Object value) {
     return value != null && value.getClass().getSimpleName().contains("Status")
         ? first(List.of(value), STATUS_NUMBER, ErrorFacts::asStatusNumber)
         : asStatusNumber(value);

@@ -93,8 +93,8 @@ public final class Failed<P> {
     return job.getError();
   }
 
-  /// Returns the task's arguments, without those that this worker does not know. With
-  /// [Strictness#V0_6], arguments that do not fit give this job back if the failed job has steps.
+  /// Returns the task's arguments, without those that this worker does not know. If the failed job
+  /// has steps, arguments that do not fit give this job back.
   ///
   /// @throws Reject if they do not fit the task, which may be why the job has failed
   public P payload() {
@@ -102,7 +102,7 @@ public final class Failed<P> {
     Consumer<String> onUnknown =
         field -> {
           if (started) {
-            item.attempt().workflow().unreadable().reportUnknown("the payload", field);
+            throw item.attempt().workflow().unreadable().reportUnknown("the payload", field);
           }
         };
     return Handlers.decode(

@@ -9,8 +9,8 @@ import org.jspecify.annotations.Nullable;
 /// share. Thread-safe.
 record FailedSteps(Attempt attempt, Records records) {
   /// @param count the errors under the step's `attempts`
-  /// @param rejection the text of the rejection to which `failure` belongs. A worker of 0.5.0
-  ///   rejects a step without updating this record
+  /// @param rejection the text of the rejection to which `failure` belongs. A stored step can be
+  ///   rejected with another text, whose `failure` is then unknown
   /// @param continued whether the handler tried to continue after the error
   record Tally(
       int count,
@@ -23,19 +23,19 @@ record FailedSteps(Attempt attempt, Records records) {
     return find(step).map(Tally::count).orElse(0);
   }
 
-  StepFailure describe(Throwable error) {
+  private StepFailure describe(Throwable error) {
     return ErrorFacts.of(error, attempt.rules);
   }
 
-  String exhausted(Step<?> step, int count, Throwable error) {
+  private String exhausted(Step<?> step, int count, Throwable error) {
     return Ending.retried(
             "%s failed after %s attempt%s: %s"
                 .formatted(step, count, count == 1 ? "" : "s", text(error)))
         .error();
   }
 
-  void storeCount(Step<?> step, int count, Throwable error, @Nullable StepFailure failure) {
-    records.write(request(step), new Tally(count, text(error), failure, null, null));
+  void storeCount(Step<?> step, int count, Throwable error) {
+    records.write(request(step), new Tally(count, text(error), describe(error), null, null));
   }
 
   /// Records the error of a step without `attempts`, which only the dashboard and `explain` read.
@@ -52,7 +52,7 @@ record FailedSteps(Attempt attempt, Records records) {
   }
 
   Checkpoint storeRejection(Step<?> step, Reject reject) {
-    String reason = Ending.of(reject, attempt.rules).error();
+    String reason = Ending.of(reject).error();
     reject
         .failure(attempt.rules)
         .ifPresent(failure ->
@@ -60,7 +60,7 @@ record FailedSteps(Attempt attempt, Records records) {
     return storeOutcome(step, reason);
   }
 
-  Checkpoint storeOutcome(Step<?> step, String reason) {
+  private Checkpoint storeOutcome(Step<?> step, String reason) {
     return records.write(step.scope().request(step.name()).setRejected(true).setValue(reason));
   }
 
@@ -92,6 +92,6 @@ record FailedSteps(Attempt attempt, Records records) {
   }
 
   private String text(Throwable error) {
-    return Ending.retried(Throwables.describe(error, attempt.rules::mask)).error();
+    return Ending.retried(Throwables.describe(error)).error();
   }
 }

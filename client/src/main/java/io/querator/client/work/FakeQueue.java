@@ -75,15 +75,6 @@ public final class FakeQueue implements Producer {
     return FakeJobs.attempt(handler, newItem(1).with(payload));
   }
 
-  /// Like [#runItem(Handler, Object)], with the rules of a
-  /// [strict][Worker.Builder#strict(Strictness)] worker.
-  public static <T> Ending runItem(Handler<T> handler, T payload, Strictness strictness) {
-    Item<T> item = newItem(1).with(payload);
-    item.attempt().strict = true;
-    TaskRules.of(strictness).applyTo(item);
-    return FakeJobs.attempt(handler, item);
-  }
-
   /// Runs a batch handler on these payloads as a worker would, with further calls for the halves of
   /// a call that throws. If a call has changed a payload, the next one gets a copy that is read
   /// from the payload's original JSON.

@@ -27,7 +27,6 @@ final class Gathers {
 
   private final Attempt attempt;
   private final Records records;
-  private final StepErrors errors;
   private final Steps steps;
   private final Set<String> called = ConcurrentHashMap.newKeySet();
 
@@ -39,10 +38,9 @@ final class Gathers {
   private record Kept(
       @Nullable List<String> results, @Nullable List<String> origins, @Nullable String error) {}
 
-  Gathers(Attempt attempt, Records records, StepErrors errors, Steps steps) {
+  Gathers(Attempt attempt, Records records, Steps steps) {
     this.attempt = attempt;
     this.records = records;
-    this.errors = errors;
     this.steps = steps;
   }
 
@@ -54,15 +52,14 @@ final class Gathers {
     }
     String name = step.scope().storedName(step.name());
     called.add(name);
-    int call = steps.begin(step);
+    steps.begin(step);
     if (!hasRecord(name) && !attempt.leased.getGather().equals(name)) {
       StoredValues.checkType(attempt, step.toString(), step.type());
       steps.checkRoom(step, 0);
       attempt.suspend(
           step.scope().describe("gather", step.name()), parts, options.request().setGather(name));
     }
-    errors.waitReturned();
-    return steps.finish(step, call, () -> combine.apply(results(step.name(), name)));
+    return steps.finish(step, () -> combine.apply(results(step.name(), name)));
   }
 
   private boolean hasRecord(String storedName) {

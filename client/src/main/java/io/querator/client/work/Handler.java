@@ -37,7 +37,6 @@ public interface Handler<T> {
                 + " attempts are used up"
                 + (item.error().isEmpty() ? "" : ": " + cause));
       }
-      item.attempt().attemptsMax = attempts;
       try {
         item.attempt().revealErrors(() -> handler.handle(item));
       } catch (Exception | Error e) {
@@ -53,7 +52,7 @@ public interface Handler<T> {
         }
         // Which steps a redrive repeats depends on the handler's error, and not on this rejection.
         item.attempt().conclude(e);
-        throw Reject.insteadOf(thrown, item.attempt().rules);
+        throw Reject.insteadOf(thrown);
       }
     };
   }
@@ -74,7 +73,7 @@ public interface Handler<T> {
           throw e;
         }
         item.attempt().conclude(e);
-        throw Reject.insteadOf(thrown, item.attempt().rules);
+        throw Reject.insteadOf(thrown);
       }
     };
   }

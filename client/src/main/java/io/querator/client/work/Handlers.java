@@ -20,7 +20,6 @@ record Handlers(
     Map<Route, BatchRoute<?>> batchesByRoute,
     List<Middleware> middleware,
     @Nullable Duration unknownKindDelay,
-    boolean strict,
     TaskRules rules,
     BooleanSupplier inTransaction)
     implements Handler<byte[]> {
@@ -42,7 +41,6 @@ record Handlers(
         Map.of(new Route(null, null), only),
         List.of(),
         null,
-        false,
         TaskRules.NONE,
         NO_TRANSACTION);
   }
@@ -75,10 +73,8 @@ record Handlers(
 
   private static boolean hasStarted(Item<?> item) {
     Attempt attempt = item.attempt();
-    // The modes before 0.6 only warn, which is not worth a call to a node.
     return item.step() > 0
-        || (attempt.leased.getHasCheckpoints()
-            && (!attempt.rules.since06() || attempt.workflow().unreadable().hasProgress()));
+        || (attempt.leased.getHasCheckpoints() && attempt.workflow().unreadable().hasProgress());
   }
 
   /// @param started whether other code has already worked on the payload, which therefore is valid
@@ -94,10 +90,9 @@ record Handlers(
             e.getClass().getName().startsWith("tools.jackson.")
                 ? item.attempt().rules.json().fields.problem(e, new String(item.payload(), UTF_8))
                 : "its codec throws " + e.getClass().getName();
-        item.attempt().workflow().unreadable().report("the payload", problem);
+        throw item.attempt().workflow().unreadable().report("the payload", problem);
       }
-      throw new Reject(
-          "cannot decode the payload: " + Throwables.describe(e, item.attempt().rules::mask));
+      throw new Reject("cannot decode the payload: " + Throwables.describe(e));
     }
   }
 
@@ -113,7 +108,6 @@ record Handlers(
 
   @Override
   public void handle(Item<byte[]> item) throws Exception {
-    item.attempt().strict = strict;
     item.attempt().rules = rules;
     item.attempt().inTransaction = inTransaction;
     try {

@@ -194,13 +194,12 @@ final class HeldItems implements Holder {
     if (thrown != null && !(thrown instanceof Verdict) && cancellation.isEmpty()) {
       Log.handlerFailed(held.item, thrown);
     }
-    TaskRules rules = held.item.attempt().rules;
-    process.endHandler(thrown, rules);
+    process.endHandler(thrown);
     held.item.attempt().noteHold(thrown);
     Ending ending =
         cancellation
             .map(settings.patience()::after)
-            .orElse(thrown == null ? Ending.COMPLETED : endingOf(thrown, rules));
+            .orElse(thrown == null ? Ending.COMPLETED : endingOf(thrown));
     Throwable failure = thrown;
     return () -> {
       held.thrown = failure;
@@ -208,8 +207,8 @@ final class HeldItems implements Holder {
     };
   }
 
-  private Ending endingOf(Throwable thrown, TaskRules rules) {
-    return settings.stackTraces() ? Ending.withStackTrace(thrown, rules) : Ending.of(thrown, rules);
+  private Ending endingOf(Throwable thrown) {
+    return settings.stackTraces() ? Ending.withStackTrace(thrown) : Ending.of(thrown);
   }
 
   private void handled(Held held, Ending ending, Context trace) {

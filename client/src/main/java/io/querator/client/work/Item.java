@@ -288,10 +288,8 @@ public final class Item<T> {
     ReturnedValues.check(value);
     outputs().checkNoSplit();
     try {
-      byte[] json = attempt.rules.json().encode(value, attempt.rules.namedZones());
       Class<?> type = requireNonNullElse(attempt.resultType, ValueChange.typeOf(value));
-      attempt.rules.refuse(attempt.rules.findChange("result", value, json, type), queue());
-      outputs().result(new String(json, UTF_8));
+      outputs().result(new String(attempt.rules.encode("result", value, type), UTF_8));
     } catch (RuntimeException e) {
       if (attempt.leased.hasHasCheckpoints() || attempt.leased.hasPart()) {
         attempt.unstorableResult = e;
@@ -354,9 +352,8 @@ public final class Item<T> {
   /// checkpoints, this needs a queue with `keep`.
   ///
   /// A step that is running during a crash runs again, so give external services its [#stepKey]. A
-  /// [Reject] from the step is stored, and thrown again in later attempts. With [Strictness#V0_6],
-  /// any other exception ends the attempt, whatever the handler catches, and the step runs again in
-  /// the next attempt.
+  /// [Reject] from the step is stored, and thrown again in later attempts. Any other exception ends
+  /// the attempt, whatever the handler catches, and the step runs again in the next attempt.
   ///
   /// @param name using it twice in an attempt rejects the job. See [#loop]
   /// @param type for a list, use an array or a record. A result that is not JSON of up to 1 MiB, or
@@ -389,8 +386,8 @@ public final class Item<T> {
         });
   }
 
-  /// Like [#once(String, Action)], for a lambda whose value is not stored. With [Strictness#V0_6],
-  /// the step waits for that value if it is a future.
+  /// Like [#once(String, Action)], for a lambda whose value is not stored. The step waits for that
+  /// value if it is a future.
   public <V> void once(String name, Callable<V> step) throws Exception {
     once(name, StepOptions.NONE, step);
   }
@@ -400,8 +397,8 @@ public final class Item<T> {
     run(name, options, Void.class, step, () -> StepFutures.discard(attempt, step.call()));
   }
 
-  /// Like [#once(String, Action)], for a method reference. With [Strictness#V0_6], a method that
-  /// returns a future rejects the job; call it in a lambda instead.
+  /// Like [#once(String, Action)], for a method reference. A method that returns a future rejects
+  /// the job; call it in a lambda instead.
   public void once(String name, ActionReference step) throws Exception {
     once(name, StepOptions.NONE, step);
   }
@@ -568,7 +565,7 @@ public final class Item<T> {
   }
 
   private static Reject timedOut(String name) {
-    return Reject.stored("an earlier wait for the signal '" + name + "' has timed out");
+    return new Reject("an earlier wait for the signal '" + name + "' has timed out");
   }
 
   /// Runs up to 10,000 parts, waits for them as [#pause] does, and stores their combined results as

@@ -138,8 +138,7 @@ public final class JsonValues {
   }
 
   private static <T> T parseStored(String text, ObjectReader plain, Attempt attempt) {
-    ObjectReader reader = plain.withAttribute(Attempt.class, attempt);
-    return attempt.rules.since06() ? readWithoutRounding(reader, text) : reader.readValue(text);
+    return readWithoutRounding(plain.withAttribute(Attempt.class, attempt), text);
   }
 
   /// Reads the value of a checkpoint, and finds the fields that its type does not have.

@@ -24,22 +24,12 @@ final class Log {
     }
   }
 
-  static void tolerated(String problem, String queue) {
-    warnOnce("strict mode would refuse this: " + problem, queue);
-  }
-
-  /// Logs what only the modes before 0.6 accept.
-  static void outdated(String problem, String queue) {
-    warnOnce("Strictness.V0_6 would not accept this: " + quote(problem), queue);
-  }
-
   static void stepFailed(Attempt attempt, Step<?> step, int count, Throwable error) {
     withCause(
         Level.WARNING,
         "step failed: %s step=%s errors=%s/%s"
             .formatted(attempt, quote(step.name()), count, step.attempts()),
-        error,
-        attempt.rules);
+        error);
   }
 
   static void aboutAttempt(String message, Attempt attempt, String problem) {
@@ -126,11 +116,7 @@ final class Log {
   }
 
   static void handlerFailed(List<Held> call, Throwable cause) {
-    withCause(
-        Level.WARNING,
-        "handler failed: " + describe(call),
-        cause,
-        call.get(0).item.attempt().rules);
+    withCause(Level.WARNING, "handler failed: " + describe(call), cause);
   }
 
   static void failedInBatch(Item<?> item, Ending ending) {
@@ -142,7 +128,7 @@ final class Log {
   }
 
   static void handlerFailed(Item<?> item, Throwable cause) {
-    withCause(Level.WARNING, "handler failed: " + describe(item), cause, item.attempt().rules);
+    withCause(Level.WARNING, "handler failed: " + describe(item), cause);
   }
 
   static void failed(String message, Item<?> item, Ending ending, @Nullable Throwable thrown) {
@@ -155,15 +141,15 @@ final class Log {
     if (cause == null) {
       LOGGER.log(Level.ERROR, text);
     } else {
-      withCause(Level.ERROR, text, cause, item.attempt().rules);
+      withCause(Level.ERROR, text, cause);
     }
   }
 
-  private static void withCause(Level level, String text, Throwable cause, TaskRules rules) {
+  private static void withCause(Level level, String text, Throwable cause) {
     try {
-      LOGGER.log(level, text, rules.loggable(cause));
+      LOGGER.log(level, text, Credentials.mask(cause));
     } catch (RuntimeException | StackOverflowError unprintable) {
-      LOGGER.log(level, text + error(Throwables.describe(cause, rules::mask)));
+      LOGGER.log(level, text + error(Throwables.describe(cause)));
     }
   }
 
@@ -190,7 +176,7 @@ final class Log {
   }
 
   static void listenerFailed(String queue, Throwable cause) {
-    LOGGER.log(Level.WARNING, "listener failed: queue=" + queue, cause);
+    withCause(Level.WARNING, "listener failed: queue=" + queue, cause);
   }
 
   static void noSignals(IllegalArgumentException cause) {
@@ -200,6 +186,6 @@ final class Log {
   }
 
   static void ended(String queue, Throwable cause) {
-    LOGGER.log(Level.ERROR, "worker has ended: queue=" + queue, cause);
+    withCause(Level.ERROR, "worker has ended: queue=" + queue, cause);
   }
 }

@@ -7,6 +7,7 @@ import io.querator.client.message.Checkpoint;
 import io.querator.client.work.Records.Key;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.atomic.AtomicReference;
 import org.jspecify.annotations.Nullable;
 
@@ -66,9 +67,6 @@ final class Loops {
       Checkpoint stored =
           records.find(Key.ofStep(Scope.LOOP_PREFIX + name)).orElseGet(() -> start(what, loop));
       while (!stored.getFinished()) {
-        if (stored.getRound() > 1) {
-          roundReturned();
-        }
         Scope round = Scope.currentRoundOf(stored);
         active.set(new Active(name, Thread.currentThread(), round));
         JsonFields.Read<S> state = read(what, stored, loop.state());
@@ -84,7 +82,6 @@ final class Loops {
         assert round.ended : "a round's records are needed until it has ended";
         stored = advance(stored, next.finished, json);
       }
-      roundReturned();
       JsonFields.Read<R> result = read(what, stored, loop.result());
       return records.isFresh(stored)
           ? result.value()
@@ -107,21 +104,19 @@ final class Loops {
       if (path.size() == 1 && stored.getValue().startsWith("{")) {
         names.add(path.get(0));
       } else {
-        unreadable.reportUnknown(what, String.join(".", path));
+        throw unreadable.reportUnknown(what, String.join(".", path));
       }
     }
     if (names.isEmpty()) {
       return "";
     }
-    attempt
-        .rules
-        .json()
-        .fields
-        .firstMissing(stored.getValue(), state.value())
-        .ifPresent(missing ->
-            unreadable.report(
-                what,
-                "the field '%s' is unknown, and '%s' is missing".formatted(names.get(0), missing)));
+    Optional<String> missing =
+        attempt.rules.json().fields.firstMissing(stored.getValue(), state.value());
+    if (missing.isPresent()) {
+      throw unreadable.report(
+          what,
+          "the field '%s' is unknown, and '%s' is missing".formatted(names.get(0), missing.get()));
+    }
     return JsonFields.select(stored.getValue(), names);
   }
 
@@ -133,12 +128,6 @@ final class Loops {
         "the value of " + outside.describe("loop", loop.name()),
         ValueChange.inCheckpoint(attempt, value, json, type));
     return json;
-  }
-
-  /// A replay skips a finished round, which may have contained steps and waits.
-  private void roundReturned() {
-    errors.stepReturned();
-    errors.waitReturned();
   }
 
   private void enter(String name) {
@@ -180,7 +169,6 @@ final class Loops {
     }
     steps.strays().checkNoneSkipped(round);
     steps.rejections().check(round);
-    errors.roundEnded(round);
   }
 
   private Checkpoint advance(Checkpoint loop, boolean finished, String json) {

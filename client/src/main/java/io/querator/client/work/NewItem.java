@@ -25,18 +25,17 @@ public final class NewItem {
   private final QueueProduceItem message;
   private final String key;
 
-  /// Null unless the item belongs to a task. Only its sender knows whether to refuse it.
-  final TaskRules.@Nullable Written written;
+  /// Whether a task has written the payload without the application's own mapper.
+  final boolean ofDefaultMapper;
 
-  private NewItem(
-      QueueProduceItem.Builder message, String key, TaskRules.@Nullable Written written) {
+  private NewItem(QueueProduceItem.Builder message, String key, boolean ofDefaultMapper) {
     this.message = message.build();
     this.key = key;
-    this.written = written;
+    this.ofDefaultMapper = ofDefaultMapper;
   }
 
   private NewItem with(QueueProduceItem.Builder changed) {
-    return new NewItem(changed, key, written);
+    return new NewItem(changed, key, ofDefaultMapper);
   }
 
   /// Creates an item whose payload is serialized with Jackson, with the encoding `json`.
@@ -62,12 +61,12 @@ public final class NewItem {
     return of(payload, "bytes");
   }
 
-  static NewItem ofJson(byte[] payload, TaskRules.@Nullable Written written) {
-    return new NewItem(fields(payload, "json"), "", written);
+  static NewItem ofTask(byte[] payload, boolean ofDefaultMapper) {
+    return new NewItem(fields(payload, "json"), "", ofDefaultMapper);
   }
 
   private static NewItem of(byte[] payload, String encoding) {
-    return new NewItem(fields(payload, encoding), "", null);
+    return new NewItem(fields(payload, encoding), "", false);
   }
 
   private static QueueProduceItem.Builder fields(byte[] payload, String encoding) {
@@ -208,8 +207,8 @@ public final class NewItem {
   }
 
   /// Makes a [duplicate][#uniqueKey] that has begun its workflow count as running, even while it
-  /// waits for a signal or sleeps. It is then not replaced, and this item runs after it. Strict
-  /// tasks enqueue their unique jobs with true by default.
+  /// waits for a signal or sleeps. It is then not replaced, and this item runs after it. Tasks
+  /// enqueue their unique jobs with true by default.
   public NewItem protectStarted(boolean value) {
     return with(message.toBuilder().setProtectStarted(value));
   }
@@ -232,7 +231,7 @@ public final class NewItem {
       throw new IllegalArgumentException(
           "idempotencyKey must not be empty; leave it out to get a random one");
     }
-    return new NewItem(message.toBuilder(), encodable("idempotencyKey", value), written);
+    return new NewItem(message.toBuilder(), encodable("idempotencyKey", value), ofDefaultMapper);
   }
 
   /// UTF-8 has no form for half of a surrogate pair, and Java would silently write `?` instead.
@@ -245,7 +244,7 @@ public final class NewItem {
   }
 
   static NewItem of(QueueProduceItem message) {
-    return new NewItem(message.toBuilder(), "", null);
+    return new NewItem(message.toBuilder(), "", false);
   }
 
   /// Returns the item as the API represents it, for example for a schedule.

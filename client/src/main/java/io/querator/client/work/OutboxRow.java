@@ -40,18 +40,9 @@ public record OutboxRow(
   /// Returns the row for `item`, with the trace of the current span. It contacts neither a database
   /// nor a node. It needs Jackson, even if the payload is not JSON.
   ///
-  /// @throws IllegalArgumentException if the item has an idempotency key, or if every node would
-  ///   refuse it. An item above the default size limit only causes a warning
+  /// @throws IllegalArgumentException if the item has an idempotency key, or if a node with the
+  ///   default limits would refuse it
   public static OutboxRow of(String queue, NewItem item) {
-    OutboxRow row = create(queue, item);
-    if (row.isOversized()) {
-      Log.warn(OVERSIZED, queue);
-    }
-    return row;
-  }
-
-  /// Like [#of], but also throws if the row exceeds the default size limit of a node.
-  public static OutboxRow strict(String queue, NewItem item) {
     OutboxRow row = create(queue, item);
     if (row.isOversized()) {
       throw new IllegalArgumentException(OVERSIZED);

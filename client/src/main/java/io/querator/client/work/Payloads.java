@@ -71,30 +71,22 @@ final class Payloads {
       } catch (RuntimeException e) {
         // A renamed argument is both missing and unknown, and must not end the jobs that are
         // waiting.
-        if (item.attempt().rules.since06()) {
-          json.fields
-              .unknownBeside(e, item.payload())
-              .ifPresent(name -> unknownArgument(item, name));
-        }
+        json.fields.unknownBeside(e, item.payload()).ifPresent(name -> unknownArgument(item, name));
         throw e;
       }
     };
   }
 
   private static void unknownArgument(Item<?> item, String name) {
-    if (item.attempt().rules.since06() && !item.attempt().isInBatch()) {
-      item.attempt().workflow().unreadable().reportUnknown("the payload", name);
+    if (!item.attempt().isInBatch()) {
+      throw item.attempt().workflow().unreadable().reportUnknown("the payload", name);
     }
     String problem =
         "the task %s does not know the argument %s"
             .formatted(Log.quote(item.kind()), Log.quote(name));
-    if (item.attempt().strict) {
-      Log.warn(problem + "; the job is given back", item);
-      item.attempt().declinedUntil = Instant.MAX;
-      throw new GiveBack(Unreadable.DELAY);
-    }
-    Log.warnOnce(
-        problem + ", and runs without it; strict mode would give the job back", item.queue());
+    Log.warn(problem + "; the job is given back", item);
+    item.attempt().declinedUntil = Instant.MAX;
+    throw new GiveBack(Unreadable.DELAY);
   }
 
   private static Object textOrBytes(byte[] payload, String encoding) throws Exception {

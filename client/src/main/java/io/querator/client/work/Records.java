@@ -223,10 +223,7 @@ final class Records {
     } catch (GiveBack simulatedCrash) {
       throw attempt.fail(simulatedCrash);
     } catch (RuntimeException e) {
-      Log.aboutAttempt(
-          "cannot record why the attempt ends",
-          attempt,
-          Throwables.describe(e, attempt.rules::mask));
+      Log.aboutAttempt("cannot record why the attempt ends", attempt, Throwables.describe(e));
     }
   }
 

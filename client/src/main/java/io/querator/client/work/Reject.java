@@ -10,7 +10,6 @@ import org.jspecify.annotations.Nullable;
 public final class Reject extends Verdict {
   private static final long serialVersionUID = 1;
 
-  private boolean stored;
   private transient @Nullable StepFailure failure;
   private @Nullable Throwable replaced;
   private transient volatile @Nullable Runnable onRead;
@@ -26,9 +25,9 @@ public final class Reject extends Verdict {
     super(new Ending(Ending.Kind.REJECTED, requireNonNullElse(reason, ""), null), cause);
   }
 
-  /// Describes the error behind this rejection: the cause that it was created with, or, with
-  /// [Strictness#V0_6], the last error of a step with `attempts`. The rejection that a step throws
-  /// has no [#getCause()], because a replay would not have it.
+  /// Describes the error behind this rejection: the cause that it was created with, or the last
+  /// error of a step with `attempts`. The rejection that a step throws has no [#getCause()],
+  /// because a replay would not have it.
   public Optional<StepFailure> failure() {
     return failure(TaskRules.NONE);
   }
@@ -59,30 +58,21 @@ public final class Reject extends Verdict {
         : Optional.of(ErrorFacts.of(cause, rules));
   }
 
-  /// Returns a rejection that follows from a checkpoint, and that every replay therefore repeats.
-  static Reject stored(String reason) {
-    return stored(reason, null);
-  }
-
+  /// Returns the rejection of a step, which has no cause.
   static Reject stored(String reason, @Nullable StepFailure failure) {
     Reject reject = new Reject(reason);
-    reject.stored = true;
     reject.failure = failure;
     return reject;
   }
 
   /// Returns a rejection in place of an error that is not retried.
-  static Reject insteadOf(Throwable error, TaskRules rules) {
-    Reject reject = new Reject(Ending.of(error, rules).error());
+  static Reject insteadOf(Throwable error) {
+    Reject reject = new Reject(Ending.of(error).error());
     reject.replaced = error instanceof Reject inner ? inner.loggedError() : error;
     return reject;
   }
 
   @Nullable Throwable loggedError() {
     return replaced != null ? replaced : getCause();
-  }
-
-  boolean isStored() {
-    return stored;
   }
 }

@@ -121,7 +121,7 @@ public final class ReturnedValues {
         String problem =
             "%s returned a failure (%s); throw the exception, or call join() or get() on each future"
                 .formatted(source, describe(value, part));
-        // A verdict among the causes would take effect in some modes only.
+        // A verdict among the causes would decide the outcome, although nobody has thrown it.
         throw Throwables.verdictIn(failure).isPresent()
             ? new FailureException(problem + ": " + Throwables.describe(failure), null)
             : new FailureException(problem, failure);

@@ -1,8 +1,6 @@
 package io.querator.client.work;
 
 import java.lang.ref.WeakReference;
-import java.util.ArrayList;
-import java.util.List;
 import java.util.concurrent.Callable;
 import java.util.concurrent.ThreadPoolExecutor;
 import org.jspecify.annotations.Nullable;
@@ -26,18 +24,13 @@ final class RunningStep {
   /// The step that has created this step's thread.
   final @Nullable RunningStep creator = creatorOfThread();
 
-  /// The names that were used inside the step. They become free again if the step fails.
-  final List<Records.Key> nested = new ArrayList<>();
-
   /// The attempt was ended inside the step, so what the step returns or throws is not its outcome.
   volatile boolean unwound;
 
-  /// The error of a step inside this one, which since 0.6 is also this step's error.
+  /// The error of a step inside this one, which is also this step's error.
   volatile @Nullable Throwable innerError;
 
   boolean caughtInnerError;
-
-  @Nullable String warningOnReturn;
 
   /// An inner step on another thread has failed or could not start.
   volatile boolean incomplete;
@@ -67,6 +60,12 @@ final class RunningStep {
                     frame -> frame.getClassName().equals(ThreadPoolExecutor.class.getName())));
   }
 
+  void watchInterrupts() {
+    if (!onHandlerThread && outer == null) {
+      interrupts = new Interrupts();
+    }
+  }
+
   boolean wasCancelled() {
     Interrupts watched = interrupts;
     return watched != null && watched.happened();
@@ -81,15 +80,12 @@ final class RunningStep {
   @Nullable Object call(Callable<?> code) throws Exception {
     try {
       Object value = callAsCurrent(code);
-      if (warningOnReturn != null) {
-        Log.warnOnce(warningOnReturn, attempt.queue);
-      }
       if (innerError == null) {
         return value;
       }
       caughtInnerError = true;
     } catch (Exception | Error e) {
-      if (innerError == null || Throwables.verdictIn(e).orElse(e) instanceof Reject) {
+      if (innerError == null || Throwables.unwrapVerdict(e) instanceof Reject) {
         throw e;
       }
       caughtInnerError = Throwables.isUnwind(e);
@@ -106,9 +102,6 @@ final class RunningStep {
     } finally {
       CURRENT.set(outer);
       CREATOR.set(before);
-      if (outer != null) {
-        outer.nested.addAll(nested);
-      }
     }
   }
 }

@@ -59,10 +59,8 @@ final class StepFutures {
         // A handler must not recover from this as it does from a step's own rejection.
         throw attempt.fail(bug);
       }
-    } else if (attempt.rules.since06()) {
-      await(future);
     } else {
-      warn(attempt);
+      await(future);
     }
     return null;
   }
@@ -80,19 +78,10 @@ final class StepFutures {
               .formatted(type.getName()));
     }
     if (isFuture(type)) {
-      if (attempt.rules.since06()) {
-        throw attempt.reject(
-            "a step cannot start, because it is a reference to a method that returns a future; use onceFuture, or call the method in a lambda");
-      }
-      warn(attempt);
+      throw attempt.reject(
+          "a step cannot start, because it is a reference to a method that returns a future; use onceFuture, or call the method in a lambda");
     }
     return step.call();
-  }
-
-  private static void warn(Attempt attempt) {
-    Log.warnOnce(
-        "a step returns a future, and is stored as finished even if that fails; use onceFuture, or Strictness.V0_6",
-        attempt.queue);
   }
 
   /// Returns `void` if the method cannot be inspected, as in a module that is not open.

@@ -13,8 +13,8 @@ public final class StepOptions {
   /// Gives a step its own limit of attempts, which is counted durably.
   ///
   /// The step's last error is stored and thrown as a [Reject], which the handler can catch to fall
-  /// back or to compensate. With [Strictness#V0_6], an earlier error gives the job back with the
-  /// queue's back-off. In the modes before it, each error also uses one of the job's attempts.
+  /// back or to compensate. An earlier error gives the job back with the queue's back-off, and uses
+  /// none of the job's attempts.
   public static StepOptions attempts(int limit) {
     return new StepOptions(Ranges.check("attempts", limit, 1, Integer.MAX_VALUE));
   }

@@ -16,11 +16,10 @@ import org.jspecify.annotations.Nullable;
 /// steps that were running. Steps are matched by name and not by position, so they can run
 /// concurrently, and a deploy can add one.
 ///
-/// An outcome is a value or a [Reject]. Any other error is not replayed, so with strictness 0.6, no
-/// step may follow from it. For example, `reserve` is stored, `charge` times out, and the handler
-/// catches that and calls `invoice`. That call is refused, and the next attempt replays `reserve`
-/// and runs `charge` again. [StrictErrors] has this rule, and the package `legacy` has that of the
-/// earlier modes.
+/// An outcome is a value or a [Reject]. Any other error is not replayed, so no step may follow from
+/// it. For example, `reserve` is stored, `charge` times out, and the handler catches that and calls
+/// `invoice`. That call is refused, and the next attempt replays `reserve` and runs `charge` again.
+/// [StepErrors] has this rule.
 ///
 /// A wait or a failure leaves the handler as an exception, which the handler could catch. The
 /// ending is therefore recorded in the [Attempt] first, and [Attempt#supervise] applies it after
@@ -42,34 +41,31 @@ record Steps(
   <R> R once(Step<R> step, Callable<?> code) throws Exception {
     strays.called(step);
     try {
-      return finish(step, begin(step), code);
+      begin(step);
+      return finish(step, code);
     } finally {
       strays.ended(step);
     }
   }
 
-  /// Claims a step's name, and throws the error that a mode before 0.6 has stored for this call.
-  ///
-  /// @return the number of this call of the step
-  int begin(Step<?> step) throws Exception {
+  /// Claims a step's name, and throws the error that [FailedRecords] has for this call.
+  void begin(Step<?> step) throws Exception {
     checkNotCancelled(step);
     claim(step.scope(), Key.ofStep(step.name()), Use.ONCE);
     rejections.called(step);
-    int call = step.scope().countCall(step.name());
-    Optional<Throwable> copy = errors.replay(step, call);
+    Optional<Throwable> copy = errors.replay(step, step.scope().countCall(step.name()));
     if (copy.isPresent()) {
       step.scope().free(Key.ofStep(step.name()));
       throw Throwables.rethrow(copy.get());
     }
-    return call;
   }
 
   /// Returns the stored value of a step that has [begun][#begin], after running it if necessary.
-  <R> R finish(Step<R> step, int call, Callable<?> code) throws Exception {
+  <R> R finish(Step<R> step, Callable<?> code) throws Exception {
     Optional<Checkpoint> found =
         records.find(step.scope().key(step.name())).or(() -> failed.finishRejection(step));
     if (found.isEmpty()) {
-      return execute(step, call, code);
+      return execute(step, code);
     }
     attempt.probe.replaying(step.toString());
     return read(step, found.get());
@@ -80,11 +76,10 @@ record Steps(
     if (outcome.getRejected()) {
       throw rejections.watch(step, failed.rejection(step, outcome.getValue()));
     }
-    errors.stepReturned();
     return StoredValues.decodeEarlier(attempt, step.toString(), outcome.getValue(), step.type());
   }
 
-  private <R> R execute(Step<R> step, int call, Callable<?> code) throws Exception {
+  private <R> R execute(Step<R> step, Callable<?> code) throws Exception {
     StoredValues.checkType(attempt, step.toString(), step.type());
     attempt.probe.before(step.toString());
     checkNotCancelled(step);
@@ -95,7 +90,7 @@ record Steps(
       checkRoundIsOpen(step.scope(), step.name());
       signals.record();
       checkRoom(step, others);
-      StepErrors.OnError onError = errors.stepStarts(running, call);
+      running.watchInterrupts();
       strays.starts(running);
       Object value;
       try {
@@ -104,9 +99,9 @@ record Steps(
         checkNotInterrupted(step, running.unwound || Throwables.isUnwind(e));
         return read(
             step,
-            Throwables.unwrap(attempt.unwrapVerdict(e)) instanceof Reject reject
+            Throwables.unwrap(Throwables.unwrapVerdict(e)) instanceof Reject reject
                 ? failed.storeRejection(step, reject)
-                : onError.handle(e));
+                : errors.stepThrew(running, e));
       }
       checkNotInterrupted(step, running.unwound || running.incomplete);
       if (value instanceof Loop.Next) {
@@ -115,8 +110,6 @@ record Steps(
       }
       assert running.innerError == null : "an inner step's error is also that of its outer step";
       rejections.checkInside(running);
-      // The handler may already have ended, and is judged as soon as this step has.
-      errors.stepReturned();
       R stored = StoredValues.store(attempt, step, value);
       unreached.stepStored();
       return stored;
@@ -173,12 +166,7 @@ record Steps(
     Scope owner = records.find(scope.key(name)).isPresent() ? scope : Scope.outside();
     Optional<Checkpoint> found = records.find(owner.key(name));
     if (found.isPresent() && found.get().getRejected()) {
-      if (attempt.rules.since06()) {
-        throw failed.rejection(new Step<>(owner, name, type, 0, type), found.get().getValue());
-      }
-      Log.outdated(
-          "saved reads the text of a step's rejection as its value; call the step, and catch Reject",
-          attempt.queue);
+      throw failed.rejection(new Step<>(owner, name, type, 0, type), found.get().getValue());
     }
     return found.map(saved ->
         StoredValues.decodeSaved(attempt, scope.describe("saved value", name), saved, type));
@@ -186,7 +174,6 @@ record Steps(
 
   /// Begins every step, save, wait and loop.
   void claim(Scope scope, Key key, Use use) {
-    RunningStep enclosing = RunningStep.current();
     unreached.callBegins();
     errors.beforeAction();
     if (attempt.isWaiting() && use == Use.ONCE && scope.isClaimed(key)) {
@@ -198,9 +185,6 @@ record Steps(
       throw attempt.reject(
           "the name '%s' is used twice in one attempt; use item.loop, or add a number or an id to the name"
               .formatted(key.name()));
-    }
-    if (enclosing != null) {
-      enclosing.nested.add(key);
     }
   }
 

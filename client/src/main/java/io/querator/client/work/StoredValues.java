@@ -22,13 +22,9 @@ final class StoredValues {
               .formatted(what, type.getName()));
     }
     if (type.getTypeParameters().length > 0) {
-      String problem =
-          "the raw type %s loses the types of its keys and elements; declare an array, or a record that contains the value"
-              .formatted(type.getName());
-      if (attempt.strict) {
-        throw attempt.reject(what + " cannot start, because " + problem);
-      }
-      Log.tolerated(problem, attempt.queue);
+      throw attempt.reject(
+          "%s cannot start, because the raw type %s loses the types of its keys and elements; declare an array, or a record that contains the value"
+              .formatted(what, type.getName()));
     }
   }
 
@@ -45,13 +41,10 @@ final class StoredValues {
       records.write(request.setValue(json));
       throw misfit(attempt, step.toString(), e);
     }
-    ValueChange change =
-        attempt.rules.compares(step.type())
-            ? ValueChange.between(attempt.rules.json(), "value", value, arrived)
-            : null;
-    if (change != null) {
-      check(attempt, step + " has run, but its value", change);
-    }
+    check(
+        attempt,
+        step + " has run, but its value",
+        ValueChange.between(attempt.rules.json(), "value", value, arrived));
     String stored = records.write(request.setValue(json)).getValue();
     // The write of an earlier attempt may have arrived first.
     return stored.equals(json)
@@ -59,12 +52,11 @@ final class StoredValues {
         : decodeEarlier(attempt, step.toString(), stored, step.type());
   }
 
-  /// Rejects the job if a value would change. The modes before 0.6 only warn.
+  /// Rejects the job if a value would change.
   static void check(Attempt attempt, String what, @Nullable ValueChange change) {
-    if (change != null && attempt.rules.since06()) {
+    if (change != null) {
       throw attempt.reject(what + " cannot be stored: " + change);
     }
-    attempt.rules.refuse(change, attempt.queue);
   }
 
   /// Checks that a handler whose result cannot be null has set one, if it completes its job.
@@ -83,7 +75,7 @@ final class StoredValues {
 
   /// Reads a value that an earlier attempt has stored, possibly with other code.
   static <V> V decodeEarlier(Attempt attempt, String what, String json, Class<V> type) {
-    return withoutUnknown(attempt, what, read(attempt, what, json, type, false));
+    return withoutUnknown(attempt, what, readEarlier(attempt, what, json, type));
   }
 
   static <V> V decodeSaved(Attempt attempt, String what, Checkpoint saved, Class<V> type) {
@@ -95,9 +87,12 @@ final class StoredValues {
   }
 
   static <V> V withoutUnknown(Attempt attempt, String what, JsonFields.Read<V> read) {
-    read.unknown()
-        .forEach(
-            path -> attempt.workflow().unreadable().reportUnknown(what, String.join(".", path)));
+    if (!read.unknown().isEmpty()) {
+      throw attempt
+          .workflow()
+          .unreadable()
+          .reportUnknown(what, String.join(".", read.unknown().iterator().next()));
+    }
     return read.value();
   }
 
@@ -106,10 +101,11 @@ final class StoredValues {
   /// @param fresh whether this attempt has stored the value
   static <V> JsonFields.Read<V> read(
       Attempt attempt, String what, String json, Class<V> type, boolean fresh) {
+    if (!fresh) {
+      return readEarlier(attempt, what, json, type);
+    }
     try {
-      return fresh
-          ? attempt.rules.json().readStored(json, type, attempt)
-          : readEarlier(attempt, what, json, type);
+      return attempt.rules.json().readStored(json, type, attempt);
     } catch (RuntimeException e) {
       throw misfit(attempt, what, e);
     }
@@ -120,8 +116,10 @@ final class StoredValues {
     try {
       return attempt.rules.json().readStored(json, type, attempt);
     } catch (RuntimeException e) {
-      attempt.workflow().unreadable().report(what, attempt.rules.json().fields.problem(e, json));
-      throw e;
+      throw attempt
+          .workflow()
+          .unreadable()
+          .report(what, attempt.rules.json().fields.problem(e, json));
     }
   }
 
@@ -157,25 +155,18 @@ final class StoredValues {
     boolean wantsBoolean =
         type == Boolean.class || type == boolean.class || fallback instanceof Boolean;
     if (wantsBoolean && !(signal.value(Object.class) instanceof Boolean)) {
-      if (attempt.strict) {
-        onMisfit.accept("the value is not a boolean");
-        throw undecodable(signal, "expected true or false, but found " + signal.text());
-      }
-      Log.tolerated(
-          "a wait for a boolean has received a signal that is neither true nor false",
-          attempt.queue);
+      onMisfit.accept("the value is not a boolean");
+      throw undecodable(signal, "expected true or false, but found " + signal.text());
     }
     try {
-      return attempt.rules.since06()
-          ? attempt.rules.json().parseWithoutRounding(Json.quoteUnlessValid(signal.text()), type)
-          : signal.value(type);
+      return attempt.rules.json().parseWithoutRounding(Json.quoteUnlessValid(signal.text()), type);
     } catch (RuntimeException e) {
       onMisfit.accept(attempt.rules.json().fields.problem(e, signal.text()));
-      throw attempt.strict ? undecodable(signal, e.getMessage()) : e;
+      throw undecodable(signal, e.getMessage());
     }
   }
 
   private static Reject undecodable(Item.Signal signal, @Nullable String why) {
-    return Reject.stored("cannot decode the signal '" + signal.name() + "': " + why);
+    return new Reject("cannot decode the signal '" + signal.name() + "': " + why);
   }
 }

@@ -87,11 +87,7 @@ final class StraightRun implements Probe {
   private void runHandler() {
     try {
       Ending ending = FakeJobs.attempt(handlers, item);
-      // Before 0.6, a handler can complete after an error that is not stored. That step would
-      // rightly run again after a crash.
-      if (ending.equals(Ending.COMPLETED)
-          && !item.attempt().isWaiting()
-          && item.attempt().workflow().errors().areAllStored()) {
+      if (ending.equals(Ending.COMPLETED) && !item.attempt().isWaiting()) {
         before(Replay.END);
         reachedWaitOrEnd = true;
       }

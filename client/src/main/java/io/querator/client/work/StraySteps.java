@@ -49,9 +49,7 @@ final class StraySteps {
   }
 
   private void watch(Step<?> step, Predicate<RunningStep> mayContain) {
-    if (!attempt.rules.since06()
-        || Attempt.current().isPresent()
-        || RunningStep.current() != null) {
+    if (Attempt.current().isPresent() || RunningStep.current() != null) {
       return;
     }
     List<RunningStep> during = attempt.findSteps(mayContain);
@@ -99,7 +97,7 @@ final class StraySteps {
 
   /// The job or a round is about to end.
   void checkNoneSkipped(Scope scope) {
-    if (!attempt.rules.since06() || !records.isLoaded()) {
+    if (!records.isLoaded()) {
       return;
     }
     for (Stray stray : unfinished(scope)) {

@@ -250,25 +250,22 @@ final class Telemetry {
 
   /// An operation in progress, whose span is in `context`.
   record Operation(Type type, Context context, long begunNanos) {
+
+    /// Ends the span of a handler, for which postponing an item is not a failure.
+    void endHandler(@Nullable Throwable thrown) {
+      end(thrown instanceof GiveBack || thrown instanceof RetryLater ? null : thrown);
+    }
+
     /// @param failure null if it has succeeded
     /// @return the attributes for its metrics
     Attributes end(@Nullable Throwable failure) {
-      return end(failure, TaskRules.NONE);
-    }
-
-    /// Ends the span of a handler, for which postponing an item is not a failure.
-    void endHandler(@Nullable Throwable thrown, TaskRules rules) {
-      end(thrown instanceof GiveBack || thrown instanceof RetryLater ? null : thrown, rules);
-    }
-
-    private Attributes end(@Nullable Throwable failure, TaskRules rules) {
       Span span = Span.fromContext(context);
       Attributes attributes = type.attributes();
       if (failure != null) {
         String error = failure.getClass().getName();
         span.setStatus(StatusCode.ERROR)
             .setAttribute(ERROR, error)
-            .recordException(rules.loggable(failure));
+            .recordException(Credentials.mask(failure));
         attributes = attributes.toBuilder().put(ERROR, error).build();
       }
       type.duration().record((System.nanoTime() - begunNanos) / 1e9, attributes, context);

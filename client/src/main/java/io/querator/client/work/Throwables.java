@@ -15,7 +15,6 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.ExecutionException;
-import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -80,6 +79,11 @@ final class Throwables {
     return causes(thrown).filter(Verdict.class::isInstance).findFirst();
   }
 
+  /// Returns the [Verdict] that a lambda has wrapped in another exception, or else `thrown`.
+  static Throwable unwrapVerdict(Throwable thrown) {
+    return verdictIn(thrown).orElse(thrown);
+  }
+
   static boolean isUnwind(Throwable thrown) {
     return causes(thrown).anyMatch(Attempt.Unwind.class::isInstance);
   }
@@ -99,23 +103,16 @@ final class Throwables {
 
   /// Describes an exception with its causes and suppressed exceptions, such as `java.lang.
   /// IllegalStateException: upload failed; caused by java.io.IOException: disk full`.
+  ///
+  /// Credentials are masked before each text is cut.
   static String describe(Throwable thrown) {
-    return describe(thrown, UnaryOperator.identity());
-  }
-
-  /// @param filter changes the text of each exception before it is cut
-  static String describe(Throwable thrown, UnaryOperator<String> filter) {
     StringBuilder text = new StringBuilder();
-    append("", thrown, filter, text, Collections.newSetFromMap(new IdentityHashMap<>()));
+    append("", thrown, text, Collections.newSetFromMap(new IdentityHashMap<>()));
     return text.toString();
   }
 
   private static void append(
-      String prefix,
-      Throwable thrown,
-      UnaryOperator<String> filter,
-      StringBuilder text,
-      Set<Throwable> seen) {
+      String prefix, Throwable thrown, StringBuilder text, Set<Throwable> seen) {
     if (seen.size() == PARTS_MAX || !seen.add(thrown)) {
       return;
     }
@@ -123,7 +120,7 @@ final class Throwables {
     Throwable cause = null;
     try {
       cause = thrown.getCause();
-      part = filter.apply(thrown.toString().strip());
+      part = Credentials.mask(thrown.toString().strip());
     } catch (Throwable unprintable) {
       part = thrown.getClass().getName();
     }
@@ -133,10 +130,10 @@ final class Throwables {
       text.append(prefix).append(part, 0, chars);
     }
     if (cause != null) {
-      append("; caused by ", cause, filter, text, seen);
+      append("; caused by ", cause, text, seen);
     }
     for (Throwable suppressed : thrown.getSuppressed()) {
-      append("; suppressed ", suppressed, filter, text, seen);
+      append("; suppressed ", suppressed, text, seen);
     }
   }
 

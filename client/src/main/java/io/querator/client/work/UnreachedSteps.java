@@ -53,7 +53,7 @@ final class UnreachedSteps {
 
   private void warnOf(Predicate<Checkpoint> selected) {
     List<Checkpoint> steps = records.trail.leftBehind().stream().filter(selected).toList();
-    if (steps.isEmpty() || !attempt.rules.since06()) {
+    if (steps.isEmpty()) {
       return;
     }
     steps.forEach(step -> records.trail.reach(Key.of(step)));

@@ -110,7 +110,7 @@ final class UnreadRejections {
   private void refuse(Thrown unread) {
     String remedy =
         "; call get() on its future, or failure() or getMessage() on the Reject that you catch";
-    if (attempt.rules.since06() && unread.escaped().get()) {
+    if (unread.escaped().get()) {
       throw attempt.reject(
           "nobody has read the rejection of %s (%s)%s"
               .formatted(unread.step(), unread.reason(), remedy));

@@ -35,24 +35,19 @@ final class Unreadable {
     this.records = records;
   }
 
-  /// Ends the attempt. In the modes before 0.6, it only warns and returns.
+  /// Ends the attempt. The caller throws the result.
   ///
   /// @param problem names the field, and has no values
-  void report(String what, String problem) {
-    if (!attempt.rules.since06()) {
-      Log.outdated(
-          "a stored value does not fit this worker's code: " + problem + REMEDY, attempt.queue);
-      return;
-    }
+  Attempt.Unwind report(String what, String problem) {
     reason.compareAndSet(
         null,
         Ending.storable(what + " does not fit this worker's code: " + problem, REASON_BYTES_MAX));
     attempt.halt();
-    throw Attempt.unwind();
+    return Attempt.unwind();
   }
 
-  void reportUnknown(String what, String field) {
-    report(what, "the field '" + field + "' is unknown");
+  Attempt.Unwind reportUnknown(String what, String field) {
+    return report(what, "the field '" + field + "' is unknown");
   }
 
   boolean hasProgress() {

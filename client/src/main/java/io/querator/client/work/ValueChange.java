@@ -7,7 +7,6 @@ import java.util.Collection;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /// The first part of a value that would not arrive as it was sent. The same check serves payloads,
@@ -16,7 +15,6 @@ import org.jspecify.annotations.Nullable;
 /// @param path such as `payload.lines[2].price`
 /// @param why the difference and its remedy
 record ValueChange(String path, String why) {
-  private static final Pattern POSITION = Pattern.compile("\\[[^]]*]");
 
   /// Returns the type as which a value is checked if none is declared. The class of a collection
   /// does not say what it contains, so only plain JSON survives in it.
@@ -47,9 +45,7 @@ record ValueChange(String path, String why) {
       Attempt attempt, @Nullable Object sent, String json, Class<?> type) {
     JsonValues values = attempt.rules.json();
     try {
-      return attempt.rules.compares(type)
-          ? between(values, "value", sent, values.parseStored(json, type, attempt))
-          : null;
+      return between(values, "value", sent, values.parseStored(json, type, attempt));
     } catch (RuntimeException | AssertionError e) {
       return unreadable(values, "value", e, json);
     }
@@ -78,11 +74,6 @@ record ValueChange(String path, String why) {
 
   ValueChange under(String parent) {
     return new ValueChange(parent + path, why);
-  }
-
-  /// Returns the same text for all elements of a collection, so that it is logged only once.
-  String withoutPositions() {
-    return new ValueChange(POSITION.matcher(path).replaceAll("[]"), why).toString();
   }
 
   @Override

@@ -16,7 +16,7 @@ import org.jspecify.annotations.Nullable;
 
 /// The pauses and the waits for signals of one [Attempt]. Each method either returns the stored
 /// outcome, or ends the attempt with a split. Thread-safe.
-record Waits(Attempt attempt, Records records, StepErrors errors, Steps steps) {
+record Waits(Attempt attempt, Records records, Steps steps) {
   private static final Duration WAIT_MAX = Duration.ofDays(36_500);
   private static final int SIGNALS_MAX = 32;
 
@@ -26,7 +26,6 @@ record Waits(Attempt attempt, Records records, StepErrors errors, Steps steps) {
     while (isAhead(deadline)) {
       suspend(scope.describe("pause", name), List.of(), deadline);
     }
-    errors.waitReturned();
   }
 
   /// @return whether the signal has ended the pause
@@ -35,7 +34,6 @@ record Waits(Attempt attempt, Records records, StepErrors errors, Steps steps) {
     String woken =
         remember(
             scope, Records.fit("querator:woken:", name), () -> isWoken(scope, name, time, signal));
-    errors.waitReturned();
     return Json.parse(woken, Boolean.class);
   }
 
@@ -76,7 +74,6 @@ record Waits(Attempt attempt, Records records, StepErrors errors, Steps steps) {
   /// @param winner null after a timeout
   private Optional<Item.Signal> deliver(Scope scope, List<String> names, @Nullable String winner) {
     (winner == null ? names : List.of(winner)).forEach(name -> take(scope, name));
-    errors.waitReturned();
     return Optional.ofNullable(winner)
         .flatMap(name -> records.find(Key.ofSignal(name)))
         .map(signal -> new Item.Signal(signal.getName(), signal.getValue()));

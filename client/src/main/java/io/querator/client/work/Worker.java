@@ -280,7 +280,6 @@ public final class Worker implements AutoCloseable {
     private boolean stopWhenEmpty;
     private boolean failWithoutQueue;
     private boolean linkTraces;
-    private boolean strict;
     private BooleanSupplier inTransaction = Handlers.NO_TRANSACTION;
     private boolean stackTraces = true;
     private boolean logLastFailures = true;
@@ -343,8 +342,8 @@ public final class Worker implements AutoCloseable {
     }
 
     /// Like [#handleQueue(String, String, Class, Handler)], for a payload that holds the arguments
-    /// of a task. If it has an argument that `type` lacks, a [strict][#strict] worker gives the job
-    /// back for 30 seconds, so that a newer worker can run it.
+    /// of a task. If it has an argument that `type` lacks, the job is given back for 30 seconds, so
+    /// that a newer worker can run it.
     public <T extends Record> Builder handleTask(
         String queue, String kind, Class<T> type, Handler<T> handler) {
       return routeTask(queue, kind, type, handler);
@@ -493,21 +492,6 @@ public final class Worker implements AutoCloseable {
     public Builder giveBackUnknownKinds(Duration delay) {
       unknownKindDelay = Ranges.check("delay", delay, Duration.ofSeconds(1), TIME_MAX);
       return this;
-    }
-
-    /// Refuses what could silently change a value, instead of logging a warning: a step with a raw
-    /// type such as `Map.class`, a signal that is not `true` or `false` where a boolean is
-    /// expected, and an [unknown argument][#handleTask]. A wait throws [Reject] for any signal that
-    /// it cannot decode.
-    public Builder strict() {
-      strict = true;
-      return this;
-    }
-
-    /// Applies all checks of a release. Use this in new programs.
-    public Builder strict(Strictness strictness) {
-      rules = rules.plus(TaskRules.of(strictness));
-      return strict();
     }
 
     /// Stores the response's [body][StepFailure#body()] with the failure of a step. Anyone who may
@@ -700,13 +684,7 @@ public final class Worker implements AutoCloseable {
           new WorkerSettings(
               String.join(",", queues),
               new Handlers(
-                  byRoute,
-                  batchesByRoute,
-                  middleware,
-                  unknownKindDelay,
-                  strict,
-                  rules,
-                  inTransaction),
+                  byRoute, batchesByRoute, middleware, unknownKindDelay, rules, inTransaction),
               concurrency,
               batching,
               new WorkerSettings.Polling(

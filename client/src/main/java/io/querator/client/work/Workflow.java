@@ -14,11 +14,7 @@ record Workflow(
   static Workflow of(Attempt attempt) {
     Records records = new Records(attempt);
     FailedSteps failed = new FailedSteps(attempt, records);
-    LegacyHost legacy = new LegacyHost(attempt, records, failed);
-    StepErrors errors =
-        attempt.rules.since06()
-            ? new StrictErrors(attempt, failed, new FailedRecords(attempt, records))
-            : legacy;
+    StepErrors errors = new StepErrors(attempt, failed, new FailedRecords(attempt, records));
     Steps steps =
         new Steps(
             attempt,
@@ -34,8 +30,8 @@ record Workflow(
         errors,
         new Unreadable(attempt, records),
         steps,
-        new Waits(attempt, records, errors, steps),
-        new Gathers(attempt, records, errors, steps),
+        new Waits(attempt, records, steps),
+        new Gathers(attempt, records, steps),
         new Loops(attempt, records, errors, steps));
   }
 
@@ -49,7 +45,7 @@ record Workflow(
     if (attempt.isBroken()) {
       return;
     }
-    errors.conclude(thrown, waiting != null);
+    errors.conclude(thrown);
     if (thrown == null && waiting == null && !attempt.isHalted() && !attempt.outputs.isSplit()) {
       steps.strays().checkNoneSkipped(loops.outside);
       steps.rejections().check(loops.outside);

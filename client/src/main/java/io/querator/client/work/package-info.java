@@ -18,7 +18,7 @@
 /// - Failures and unfinished work that a handler has returned: `ReturnedValues`
 /// - The texts of errors, and plain data about them: `Throwables`, `Credentials`, `ErrorFacts`,
 ///   `StepFailure`
-/// - The checks that a program has asked for: `Strictness`, `TaskRules`
+/// - The options for storing values and errors: `TaskRules`
 /// - Logs, spans and metrics: `Log`, `Telemetry`, `TraceHeaders`
 /// - Times and ranges: `Timestamps`, `Ranges`, `RetryAfter`
 ///
@@ -63,7 +63,7 @@
 /// - Reads, names and writes checkpoints: `Records`, `Scope`, `JobStore`, `RemoteJobStore`,
 ///   `StepBatcher`
 /// - The values of steps: `StoredValues`
-/// - The errors and retries of steps: `StepErrors`, `StrictErrors`, `FailedSteps`, `QueueTimes`
+/// - The errors and retries of steps: `StepErrors`, `FailedSteps`, `QueueTimes`
 /// - Reads the checkpoints `querator:failed:N:STEP`: `FailedRecords`, `FailedRecord`
 /// - Pauses, and waits for signals: `Waits`, `AcceptedSignals`
 /// - Joins: `Gathers`
@@ -72,7 +72,6 @@
 ///   `UnreachedSteps`
 /// - Steps in futures and on other threads: `StepFutures`, `StraySteps`, `UnreadRejections`
 /// - Gives back a job that this worker cannot read: `Unreadable`
-/// - The earlier strictness modes, which are in [io.querator.client.work.legacy]: `LegacyHost`
 ///
 /// # Worker
 ///

@@ -22,6 +22,7 @@ import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.FutureTask;
@@ -305,12 +306,14 @@ final class CheckpointsTest {
     Ending ending =
         FakeQueue.runItem(
             item -> {
-              effects.add(item.once("a", Object.class, () -> new Input(1)));
+              effects.add(item.once("a", Object.class, () -> new TreeMap<>(Map.of("number", 1))));
               item.once("a", () -> {});
             },
             "");
 
-    assertThat(effects).containsExactly(Map.of("number", 1));
+    assertThat(effects)
+        .containsExactly(Map.of("number", 1))
+        .doesNotHaveAnyElementsOfTypes(TreeMap.class);
     assertThat(ending.error()).contains("'a' is used twice");
   }
 

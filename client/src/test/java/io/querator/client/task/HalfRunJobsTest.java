@@ -11,16 +11,14 @@ import java.time.Duration;
 import java.util.List;
 import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
-import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /// What producers and operators can do to a workflow that has begun.
 final class HalfRunJobsTest extends WorkflowFixture {
-  @AutoClose private final Tasks lenient = new Tasks(node.client());
 
-  private static Job<Void> enqueue(Tasks tasks, UnaryOperator<NewItem> options) {
+  private Job<Void> enqueue(UnaryOperator<NewItem> options) {
     return tasks.enqueue(WORKFLOW.using(item -> item.uniqueKey("k")).using(options), new Input(1));
   }
 
@@ -28,12 +26,12 @@ final class HalfRunJobsTest extends WorkflowFixture {
   void neitherReschedulesNorReplacesAJobThatWaitsInGather() {
     NewItem part = ECHO.using(item -> item.delay(DAY)).item(new Input(2));
     Worker worker = worker(item -> item.gather("parts", List.of(part), Integer.class, parts -> 1));
-    Job<Void> first = enqueue(lenient, item -> item);
+    Job<Void> first = enqueue(item -> item);
     node.runFor(Duration.ZERO, worker);
 
     assertThat(first.reschedule(Duration.ZERO)).isFalse();
-    Job<Void> second = enqueue(lenient, item -> item);
-    Job<Void> third = enqueue(lenient, NewItem::replace);
+    Job<Void> second = enqueue(item -> item);
+    Job<Void> third = enqueue(NewItem::replace);
     node.run(worker);
 
     assertThat(List.of(first, second, third))
@@ -42,24 +40,21 @@ final class HalfRunJobsTest extends WorkflowFixture {
   }
 
   @ParameterizedTest
-  @CsvSource({"false,,GONE", "false,true,SLEEPING", "true,,SLEEPING", "true,false,GONE"})
-  void protectsASleepingJobOfStrictTasksUnlessTheyOptOut(
-      boolean strict, @Nullable Boolean protect, JobPhase phase) {
-    Job<Void> first = enqueue(lenient, item -> item);
+  @CsvSource({",SLEEPING", "false,GONE"})
+  void protectsASleepingJobUnlessItsDuplicateOptsOut(@Nullable Boolean protect, JobPhase phase) {
+    Job<Void> first = enqueue(item -> item);
     node.runFor(Duration.ZERO, worker(item -> item.pause("later", DAY)));
 
-    enqueue(
-        strict ? tasks : lenient,
-        item -> (protect == null ? item : item.protectStarted(protect)).replace());
+    enqueue(item -> (protect == null ? item : item.protectStarted(protect)).replace());
 
     assertThat(first.status().phase()).isEqualTo(phase);
   }
 
   @Test
   void sendsProtectStartedOnlyWhereItHasAnEffect() {
-    enqueue(tasks, item -> item.uniqueKey("a").uniqueUntilDone());
-    enqueue(tasks, item -> item.uniqueKey("b"));
-    enqueue(tasks, item -> item.uniqueKey("c").replace());
+    enqueue(item -> item.uniqueKey("a").uniqueUntilDone());
+    enqueue(item -> item.uniqueKey("b"));
+    enqueue(item -> item.uniqueKey("c").replace());
 
     assertThat(node.queue("jobs").items())
         .map(item -> item.message().getProtectStarted())
@@ -99,11 +94,11 @@ final class HalfRunJobsTest extends WorkflowFixture {
 
   @Test
   void endsADeduplicationPeriodInTheFake() {
-    Job<Void> first = enqueue(lenient, item -> item.uniqueFor(DAY));
-    assertThat(enqueue(lenient, item -> item.uniqueFor(DAY)).id()).isEqualTo(first.id());
+    Job<Void> first = enqueue(item -> item.uniqueFor(DAY));
+    assertThat(enqueue(item -> item.uniqueFor(DAY)).id()).isEqualTo(first.id());
 
     node.runFor(DAY);
 
-    assertThat(enqueue(lenient, item -> item.uniqueFor(DAY)).id()).isNotEqualTo(first.id());
+    assertThat(enqueue(item -> item.uniqueFor(DAY)).id()).isNotEqualTo(first.id());
   }
 }

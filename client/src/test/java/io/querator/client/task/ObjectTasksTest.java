@@ -5,10 +5,8 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.fasterxml.jackson.annotation.JsonSubTypes;
 import com.fasterxml.jackson.annotation.JsonTypeInfo;
-import io.querator.client.QueratorClient;
 import io.querator.client.work.Item;
 import io.querator.client.work.Reject;
-import io.querator.client.work.Strictness;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -43,11 +41,6 @@ final class ObjectTasksTest extends WorkflowFixture {
 
   record Sack(List<Post> posts) {}
 
-  @Override
-  Tasks newTasks(QueratorClient client) {
-    return Tasks.strict(client, Strictness.V0_6);
-  }
-
   @Test
   void runsABeanAsItWasWhenItWasPrepared() throws Exception {
     Mail mail = new Mail();
@@ -80,15 +73,11 @@ final class ObjectTasksTest extends WorkflowFixture {
   }
 
   @Test
-  void refusesASubclassThatWouldLoseItsFieldsInEveryMode() {
-    try (Tasks lenient = new Tasks(node.client())) {
-      for (Tasks each : List.of(tasks, lenient)) {
-        assertThatThrownBy(() -> each.enqueue(MAIL, new UrgentMail()))
-            .hasMessageContaining("UrgentMail would become");
-        assertThatThrownBy(() -> each.outboxRow(MAIL, new UrgentMail()))
-            .hasMessageContaining("UrgentMail would become");
-      }
-    }
+  void refusesASubclassThatWouldLoseItsFields() {
+    assertThatThrownBy(() -> tasks.enqueue(MAIL, new UrgentMail()))
+        .hasMessageContaining("UrgentMail would become");
+    assertThatThrownBy(() -> tasks.outboxRow(MAIL, new UrgentMail()))
+        .hasMessageContaining("UrgentMail would become");
   }
 
   @Test

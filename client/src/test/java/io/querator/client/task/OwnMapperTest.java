@@ -9,7 +9,6 @@ import io.querator.client.message.Checkpoint;
 import io.querator.client.work.Loop;
 import io.querator.client.work.Retired;
 import io.querator.client.work.StepOptions;
-import io.querator.client.work.Strictness;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -45,7 +44,7 @@ final class OwnMapperTest extends WorkflowFixture {
 
   @Override
   Tasks newTasks(QueratorClient client) {
-    return Tasks.strict(client, Strictness.V0_6, MAPPER);
+    return new Tasks(client, MAPPER);
   }
 
   @Test
@@ -134,7 +133,7 @@ final class OwnMapperTest extends WorkflowFixture {
             .activateDefaultTyping(BasicPolymorphicTypeValidator.builder().build())
             .build();
 
-    assertThatThrownBy(() -> Tasks.strict(node.client(), Strictness.V0_6, typing))
+    assertThatThrownBy(() -> new Tasks(node.client(), typing))
         .hasMessageContaining("default typing");
   }
 }

@@ -27,12 +27,8 @@ record Program(Kind kind, String name, List<Program> body) {
     STEP,
     /// A step whose first error fails the attempt.
     FLAKY,
-    /// A step whose error is caught. It would succeed if it ran again after its fallback.
-    FALLBACK,
-    /// A step whose error is caught, reported by another step, and thrown again.
-    ALERT,
     REJECTED,
-    /// A step whose first error is caught in vain, because the rule of 0.6 allows no fallback.
+    /// A step whose first error is caught in vain, because only a rejection allows a fallback.
     CAUGHT,
     /// A step that uses up its own attempts.
     LIMITED,
@@ -49,11 +45,9 @@ record Program(Kind kind, String name, List<Program> body) {
   }
 
   private static final class Declined extends Exception {
-    final String step;
 
     Declined(String step) {
       super("declined " + step);
-      this.step = step;
     }
   }
 
@@ -68,14 +62,14 @@ record Program(Kind kind, String name, List<Program> body) {
   private static Program generate(Random random, List<Kind> kinds, Kind kind, String name) {
     List<Kind> allowed = new ArrayList<>(kinds);
     if (kind == Kind.PARALLEL) {
-      allowed.removeAll(List.of(Kind.LOOP, Kind.ALERT, Kind.CURSOR));
+      allowed.removeAll(List.of(Kind.LOOP, Kind.CURSOR));
     } else if (kind == Kind.LOOP) {
       allowed.remove(Kind.LOOP);
     }
     int size =
         switch (kind) {
           case SEQUENCE, PARALLEL, LOOP -> 2 + random.nextInt(2);
-          case FALLBACK, REJECTED, LIMITED -> random.nextInt(3);
+          case REJECTED, LIMITED -> random.nextInt(3);
           default -> 0;
         };
     List<Program> body = new ArrayList<>();
@@ -96,9 +90,7 @@ record Program(Kind kind, String name, List<Program> body) {
     String id = name + round;
     return switch (kind) {
       case STEP, FLAKY, CAUGHT -> Stream.of(id);
-      case FALLBACK, REJECTED, LIMITED ->
-          Stream.concat(Stream.of(id + " caught"), expectedOfBody(round));
-      case ALERT -> Stream.of(id + " caught", id);
+      case REJECTED, LIMITED -> Stream.concat(Stream.of(id + " caught"), expectedOfBody(round));
       case PAUSE -> Stream.of();
       case PAUSE_WITH_SIGNAL, TIMEOUT -> Stream.of(id + " false");
       case SIGNAL -> Stream.of(id + " true");
@@ -130,7 +122,6 @@ record Program(Kind kind, String name, List<Program> body) {
             report("fallback");
           }
         }
-        case FALLBACK, ALERT -> catchError();
         case REJECTED ->
             catchReject(() ->
                 item.once(
@@ -182,18 +173,6 @@ record Program(Kind kind, String name, List<Program> body) {
 
     private void report(Object value) throws Exception {
       item.once(program.name + " report", () -> world.effects.add(id() + " " + value));
-    }
-
-    private void catchError() throws Exception {
-      try {
-        item.once(program.name, this::decline);
-      } catch (Declined e) {
-        item.once("caught " + e.step, () -> world.effects.add(e.step + " caught"));
-        if (program.kind == Kind.ALERT) {
-          throw e;
-        }
-        runBody();
-      }
     }
 
     private void catchReject(Item.Action step) throws Exception {

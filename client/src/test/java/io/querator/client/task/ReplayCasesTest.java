@@ -9,7 +9,6 @@ import io.querator.client.message.QueueRedriveRequest;
 import io.querator.client.message.StorageItem;
 import io.querator.client.work.FakeNode;
 import io.querator.client.work.NewItem;
-import io.querator.client.work.Strictness;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Map;
@@ -86,8 +85,7 @@ final class ReplayCasesTest {
   }
 
   private void run(TaskQueue queue, JsonNode stage, JsonNode program) {
-    try (Tasks tasks =
-        stage.has("mode") ? Tasks.strict(client) : Tasks.strict(client, Strictness.V0_6)) {
+    try (Tasks tasks = new Tasks(client)) {
       Task<?, Void> task = queue.task("case", ReplayCase.type(stage.path("arguments")));
       node.runFor(
           Duration.ofSeconds(stage.path("seconds").asInt(100)),

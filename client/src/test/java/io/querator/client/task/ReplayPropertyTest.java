@@ -2,17 +2,14 @@ package io.querator.client.task;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.querator.client.QueratorClient;
 import io.querator.client.task.Program.Kind;
 import io.querator.client.work.FakeNode;
-import io.querator.client.work.Strictness;
 import java.time.Duration;
 import java.util.List;
 import java.util.Random;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.Consumer;
-import java.util.function.Function;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -21,7 +18,7 @@ import org.junit.jupiter.api.Test;
 /// dies with an explanation.
 ///
 /// `-Dseed=42` repeats one program, `-Dquerator.histories=5000` runs more of them, and
-/// `-Dquerator.kinds=FALLBACK,PAUSE` limits what they consist of.
+/// `-Dquerator.kinds=CAUGHT,PAUSE` limits what they consist of.
 @Tag("slow")
 final class ReplayPropertyTest {
   record Input(String text) {}
@@ -61,25 +58,12 @@ final class ReplayPropertyTest {
   }
 
   private static void checkPrograms(List<Kind> kinds, Consumer<FakeNode> mode) {
-    checkPrograms(without(kinds, Kind.CAUGHT), mode, Tasks::new);
-    checkPrograms(
-        without(kinds, Kind.FALLBACK, Kind.ALERT),
-        mode,
-        client -> Tasks.strict(client, Strictness.V0_6));
-  }
-
-  private static List<Kind> without(List<Kind> kinds, Kind... excluded) {
-    return kinds.stream().filter(kind -> !List.of(excluded).contains(kind)).toList();
-  }
-
-  private static void checkPrograms(
-      List<Kind> kinds, Consumer<FakeNode> mode, Function<QueratorClient, Tasks> strictness) {
     long first = Long.getLong("seed", System.getenv("CI") == null ? System.nanoTime() : 0);
     int count = Long.getLong("seed") == null ? Integer.getInteger("querator.histories", 100) : 1;
     for (long seed = first; seed < first + count && !kinds.isEmpty(); seed++) {
       Program program = Program.generate(new Random(seed), kinds);
       try (FakeNode node = new FakeNode();
-          Tasks tasks = strictness.apply(node.client())) {
+          Tasks tasks = new Tasks(node.client())) {
         mode.accept(node);
         check(program, node, tasks);
       } catch (AssertionError e) {

@@ -11,7 +11,6 @@ import io.querator.client.work.FakeQueue;
 import io.querator.client.work.GiveBack;
 import io.querator.client.work.Reject;
 import io.querator.client.work.RetryLater;
-import io.querator.client.work.Strictness;
 import io.querator.client.work.Worker;
 import java.io.IOException;
 import java.lang.classfile.ClassFile;
@@ -54,7 +53,7 @@ final class ReturnedValuesTest {
       TaskQueue.named("jobs").task("job", Input.class, Object.class);
 
   @AutoClose private final FakeNode node = new FakeNode();
-  @AutoClose private final Tasks tasks = Tasks.strict(node.client(), Strictness.V0_6);
+  @AutoClose private final Tasks tasks = new Tasks(node.client());
 
   private Ending returning(Task<Input, Object> task, Object value) {
     tasks.enqueue(task, new Input(0));

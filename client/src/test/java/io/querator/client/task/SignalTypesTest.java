@@ -3,11 +3,9 @@ package io.querator.client.task;
 import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.querator.client.QueratorClient;
 import io.querator.client.message.Checkpoint;
 import io.querator.client.work.Item;
 import io.querator.client.work.Reject;
-import io.querator.client.work.Strictness;
 import org.junit.jupiter.api.Test;
 
 /// A deploy can change the type of a signal that a job has already taken.
@@ -18,11 +16,6 @@ final class SignalTypesTest extends WorkflowFixture {
     After {
       requireNonNull(level, "level");
     }
-  }
-
-  @Override
-  Tasks newTasks(QueratorClient client) {
-    return Tasks.strict(client, Strictness.V0_6);
   }
 
   private void deploy(Class<?> approval) {
@@ -78,10 +71,7 @@ final class SignalTypesTest extends WorkflowFixture {
   @Test
   void finishesAJobWhoseRefusalHasNoRecord() {
     job.signal("approval", "yes");
-    // Like version 0.6.0, the earlier mode stores no record of the refusal.
-    try (Tasks earlier = Tasks.strict(node.client())) {
-      node.run(earlier.worker().handleVoid(WORKFLOW, this::askAgain).build());
-    }
+    run(this::askAgain);
     job.signal("go", true);
 
     run(this::askAgain);
@@ -92,9 +82,7 @@ final class SignalTypesTest extends WorkflowFixture {
   @Test
   void finishesAnOuterStepThatFollowedARefusalWithoutARecord() {
     job.signal("approval", "yes");
-    try (Tasks earlier = Tasks.strict(node.client())) {
-      node.run(earlier.worker().handleVoid(WORKFLOW, item -> undo(item, true)).build());
-    }
+    run(item -> undo(item, true));
     assertThat(checkpoints())
         .extracting(Checkpoint::getName)
         .contains("release")

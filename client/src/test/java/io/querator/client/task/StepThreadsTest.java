@@ -2,14 +2,12 @@ package io.querator.client.task;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.querator.client.QueratorClient;
 import io.querator.client.message.Checkpoint;
 import io.querator.client.message.QueueRedriveRequest;
 import io.querator.client.work.Handler;
 import io.querator.client.work.Item;
 import io.querator.client.work.Loop;
 import io.querator.client.work.Reject;
-import io.querator.client.work.Strictness;
 import java.util.concurrent.CancellationException;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
@@ -25,11 +23,6 @@ import org.junit.jupiter.params.provider.ValueSource;
 /// Rejections, interrupts and inner steps on other threads than the handler's.
 final class StepThreadsTest extends WorkflowFixture {
   private static final String UNREAD = "nobody has read the rejection of the step 'card'";
-
-  @Override
-  Tasks newTasks(QueratorClient client) {
-    return Tasks.strict(client, Strictness.V0_6);
-  }
 
   private static void decline(Item<?> item, String name) {
     item.onceUnchecked(

@@ -97,29 +97,6 @@ final class StepValuesTest extends WorkflowFixture {
   }
 
   @Test
-  void toleratesAllOfThatWithoutStrict() {
-    job.cancel();
-    tasks.enqueue(QUEUE.task("workflow", Purge.class), new Purge(7, true)).signal("approval", 1);
-
-    try (Tasks lenient = new Tasks(node.client())) {
-      node.run(
-          lenient
-              .worker()
-              .handleVoid(
-                  WORKFLOW,
-                  item -> {
-                    rawStep(item);
-                    effects.add(item.waitFor("approval", Boolean.class));
-                  })
-              .build());
-      lenient.enqueue(
-          QUEUE.task("untyped", Untyped.class), new Untyped(Map.of("at", Instant.EPOCH)));
-    }
-
-    assertThat(effects).containsExactly("x", Map.of("1", true), true);
-  }
-
-  @Test
   void leavesAnUnknownArgumentToANewerWorker() {
     job.cancel();
     Task<Purge, Void> newer = QUEUE.task("workflow", Purge.class);
@@ -140,9 +117,9 @@ final class StepValuesTest extends WorkflowFixture {
     tasks.enqueue(task, new Untyped(Map.of("plain", List.of(1, "a", Map.of("b", true)))));
 
     assertThatThrownBy(() -> tasks.enqueue(task, new Untyped(Map.of("at", List.of(Instant.EPOCH)))))
-        .hasMessageContainingAll("'values'", "java.time.Instant");
+        .hasMessageContainingAll("payload.values[at][0]", "java.time.Instant");
     assertThatThrownBy(() -> tasks.enqueue(task, new Untyped(Map.of("names", Map.of(1, "a")))))
-        .hasMessageContaining("a key of type java.lang.Integer");
+        .hasMessageContaining("its key would change");
   }
 
   @Test

@@ -2,14 +2,12 @@ package io.querator.client.task;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.querator.client.QueratorClient;
 import io.querator.client.message.Checkpoint;
 import io.querator.client.message.QueueRedriveRequest;
 import io.querator.client.work.Item;
 import io.querator.client.work.Loop;
 import io.querator.client.work.Reject;
 import io.querator.client.work.StepOptions;
-import io.querator.client.work.Strictness;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.ExecutorService;
@@ -24,11 +22,6 @@ final class StrayStepsTest extends WorkflowFixture {
   private static final String SKIPPED = "has not finished and has not run again";
 
   @AutoClose private final ExecutorService pool = Executors.newSingleThreadExecutor();
-
-  @Override
-  Tasks newTasks(QueratorClient client) {
-    return Tasks.strict(client, Strictness.V0_6);
-  }
 
   @BeforeEach
   void startThread() throws Exception {

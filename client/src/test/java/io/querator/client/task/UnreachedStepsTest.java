@@ -2,11 +2,9 @@ package io.querator.client.task;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.querator.client.QueratorClient;
 import io.querator.client.message.Checkpoint;
 import io.querator.client.work.Item;
 import io.querator.client.work.Loop;
-import io.querator.client.work.Strictness;
 import java.io.IOException;
 import java.util.List;
 import org.junit.jupiter.api.Test;
@@ -15,10 +13,6 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 /// A job that continues without reaching a stored step has taken another path before.
 final class UnreachedStepsTest extends WorkflowFixture {
-  @Override
-  Tasks newTasks(QueratorClient client) {
-    return Tasks.strict(client, Strictness.V0_6);
-  }
 
   /// A lookup outside a step fails once.
   private Loop.Next<Integer, Integer> order(Item<?> item, boolean waits) throws Exception {

@@ -6,7 +6,6 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.querator.client.work.Codec;
 import io.querator.client.work.FakeNode;
 import io.querator.client.work.NewItem;
-import io.querator.client.work.Strictness;
 import io.querator.client.work.Worker;
 import java.math.BigDecimal;
 import java.time.Duration;
@@ -45,7 +44,7 @@ final class ValuePropertyTest {
     int count = Long.getLong("seed") == null ? 300 : 1;
     Set<Boolean> outcomes = new HashSet<>();
     try (FakeNode node = new FakeNode().crashAfterEachStep();
-        Tasks tasks = Tasks.strict(node.client(), Strictness.V0_6)) {
+        Tasks tasks = new Tasks(node.client())) {
       Worker worker =
           tasks
               .worker()

@@ -18,7 +18,7 @@ import java.util.concurrent.FutureTask;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Timeout;
 
-/// One job of a strict task on a fake node.
+/// One job of a task on a fake node.
 @Timeout(120)
 abstract class WorkflowFixture {
   record Input(int number) {}
@@ -34,7 +34,7 @@ abstract class WorkflowFixture {
   final List<Object> effects = new CopyOnWriteArrayList<>();
 
   Tasks newTasks(QueratorClient client) {
-    return Tasks.strict(client);
+    return new Tasks(client);
   }
 
   Worker worker(Handler<Input> handler) {

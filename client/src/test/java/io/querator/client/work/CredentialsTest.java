@@ -20,23 +20,19 @@ final class CredentialsTest {
     assertThat(cases.get("masked").values())
         .isNotEmpty()
         .allSatisfy(pair ->
-            assertThat(
-                    Ending.of(new IOException(pair.get(0).asString()), TaskRules.SINCE_06).error())
+            assertThat(Ending.of(new IOException(pair.get(0).asString())).error())
                 .isEqualTo("java.io.IOException: " + pair.get(1).asString()));
   }
 
   @Test
-  void masksNothingInTheEarlierModes() {
+  void masksTheReasonOfARejection() {
     Reject error = new Reject("page_token=abc");
     Handler<String> handler =
         item -> {
           throw error;
         };
 
-    assertThat(FakeQueue.runItem(handler, "a").error()).isEqualTo("page_token=abc");
-    assertThat(FakeQueue.runItem(handler, "a", Strictness.V0_6).error())
-        .isEqualTo("page_token=***");
-    assertThat(TaskRules.NONE.loggable(error)).isSameAs(error);
+    assertThat(FakeQueue.runItem(handler, "a").error()).isEqualTo("page_token=***");
   }
 
   @Test
@@ -44,7 +40,7 @@ final class CredentialsTest {
     assertThat(cases.get("unchanged").values())
         .isNotEmpty()
         .map(text -> new IOException(text.asString()))
-        .allSatisfy(error -> assertThat(TaskRules.SINCE_06.loggable(error)).isSameAs(error));
+        .allSatisfy(error -> assertThat(Credentials.mask(error)).isSameAs(error));
   }
 
   @Test
@@ -57,7 +53,7 @@ final class CredentialsTest {
         catchThrowable(() -> HttpRequest.newBuilder().header("Authorization", "Bearer hunter2\n")));
     StringWriter printed = new StringWriter();
 
-    TaskRules.SINCE_06.loggable(error).printStackTrace(new PrintWriter(printed));
+    Credentials.mask(error).printStackTrace(new PrintWriter(printed));
 
     assertThat(printed.toString())
         .contains("SQLException", "password=***", "Bearer ***", "DriverManager.getConnection")

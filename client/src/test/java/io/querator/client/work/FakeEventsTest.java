@@ -29,7 +29,7 @@ final class FakeEventsTest {
   private static final Task<Event, Void> EVENT = QUEUE.task("event", Event.class);
 
   @AutoClose private final FakeNode node = new FakeNode();
-  @AutoClose private final Tasks tasks = Tasks.strict(node.client(), Strictness.V0_6);
+  @AutoClose private final Tasks tasks = new Tasks(node.client());
   private final List<Object> seen = new ArrayList<>();
 
   private Worker batches(int size, BatchHandler<Event> handler) {

@@ -104,7 +104,7 @@ final class OutboxRowTest {
       assertThatIllegalArgumentException().isThrownBy(() -> OutboxRow.of("q", bad));
     }
     assertThatIllegalArgumentException()
-        .isThrownBy(() -> OutboxRow.strict("q", NewItem.bytes(new byte[4_000_000])))
+        .isThrownBy(() -> OutboxRow.of("q", NewItem.bytes(new byte[4_000_000])))
         .withMessageContaining("http.produce-body-max");
   }
 

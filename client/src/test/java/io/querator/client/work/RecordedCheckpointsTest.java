@@ -62,11 +62,7 @@ final class RecordedCheckpointsTest {
   }
 
   private void run(Handler<String> handler) {
-    node.run(
-        Worker.builder(node.client(), QUEUE)
-            .strict(Strictness.V0_6)
-            .handle(String.class, handler)
-            .build());
+    node.run(Worker.builder(node.client(), QUEUE).handle(String.class, handler).build());
   }
 
   /// In the mode "0.6", no fallback has followed the card's error. In `withdrawn`, the released SDK

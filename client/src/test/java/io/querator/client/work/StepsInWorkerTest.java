@@ -5,7 +5,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.querator.client.Call;
 import io.querator.client.message.QueueLeaseResponse;
-import io.querator.client.task.Task;
 import io.querator.client.task.TaskQueue;
 import io.querator.client.task.Tasks;
 import java.io.ByteArrayOutputStream;
@@ -63,34 +62,12 @@ final class StepsInWorkerTest {
   }
 
   @Test
-  void warnsIfAStepWillRunAgainAfterALaterStep() throws Exception {
-    Task<Account, Void> task =
-        TaskQueue.named("q").keep(Duration.ofDays(1)).task("signup", Account.class);
-    Handler<Account> signup =
-        item -> {
-          try {
-            item.once("bill", Integer.class, () -> 1 / (item.attempts() - 1));
-          } catch (ArithmeticException e) {
-            item.once("delete", () -> {});
-            throw e;
-          }
-        };
-    try (FakeNode fake = new FakeNode();
-        Tasks tasks = Tasks.strict(fake.client())) {
-      tasks.enqueue(task, new Account("ada"));
-
-      assertThat(logOf(() -> fake.run(tasks.worker().handleVoid(task, signup).build())))
-          .contains("attempts and catch Reject", "step=\"bill\"");
-    }
-  }
-
-  @Test
   void logsTheNameOfAFailedStepThatHasNoAttempts() throws Exception {
     var task = TaskQueue.named("q").keep(Duration.ofDays(1)).task("signup", Account.class);
     Handler<Account> signup =
         item -> item.once("bill", Integer.class, () -> 1 / (item.attempts() - 1));
     try (FakeNode fake = new FakeNode();
-        Tasks tasks = Tasks.strict(fake.client(), Strictness.V0_6)) {
+        Tasks tasks = new Tasks(fake.client())) {
       tasks.enqueue(task, new Account("ada"));
 
       assertThat(logOf(() -> fake.run(tasks.worker().handleVoid(task, signup).build())))

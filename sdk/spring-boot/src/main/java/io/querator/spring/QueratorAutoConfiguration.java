@@ -6,7 +6,6 @@ import io.micrometer.observation.ObservationRegistry;
 import io.querator.client.ClientSettings;
 import io.querator.client.QueratorClient;
 import io.querator.client.task.Tasks;
-import io.querator.client.work.Strictness;
 import java.time.InstantSource;
 import java.util.Optional;
 import javax.sql.DataSource;
@@ -59,14 +58,13 @@ public final class QueratorAutoConfiguration {
         ? SetupException.naming(
             "querator.application-mapper",
             () ->
-                Tasks.strict(
+                new Tasks(
                     client,
-                    Strictness.V0_6,
                     mapper.getIfAvailable(() -> {
                       throw new IllegalStateException(
                           "there is no bean of Jackson 3's tools.jackson.databind.json.JsonMapper, which Spring Boot 3.5 does not create; define one, such as JsonMapper.builder().findAndAddModules().build()");
                     })))
-        : Tasks.strict(client, Strictness.V0_6);
+        : new Tasks(client);
   }
 
   @Bean

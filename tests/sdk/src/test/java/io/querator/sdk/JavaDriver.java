@@ -11,7 +11,6 @@ import io.querator.client.work.NewItem;
 import io.querator.client.work.Producer;
 import io.querator.client.work.Reject;
 import io.querator.client.work.RetryLater;
-import io.querator.client.work.Strictness;
 import io.querator.client.work.Worker;
 import java.net.InetSocketAddress;
 import java.net.URI;
@@ -71,10 +70,20 @@ final class JavaDriver {
     }
   }
 
+  // Previous release: its client needs this option to behave as today's does.
+  private static void chooseStrictMode(Worker.Builder builder) {
+    try {
+      Class<?> modes = Class.forName("io.querator.client.work.Strictness");
+      Worker.Builder.class.getMethod("strict", modes).invoke(builder, modes.getEnumConstants()[0]);
+    } catch (ReflectiveOperationException e) {
+      throw new LinkageError("this client has no modes", e);
+    }
+  }
+
   private static Worker.Builder builder(QueratorClient client, String queues) {
     Worker.Builder builder = Worker.builder(client, List.of(queues.split(",", -1)));
     if (Boolean.getBoolean("driver.strict")) {
-      builder.strict(Strictness.V0_6);
+      chooseStrictMode(builder);
     }
     String port = System.getenv("DRIVER_HEALTH_PORT");
     return port == null

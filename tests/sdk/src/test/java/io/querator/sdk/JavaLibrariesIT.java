@@ -24,7 +24,6 @@ import io.querator.client.work.LocalNode;
 import io.querator.client.work.Reject;
 import io.querator.client.work.StepFailure;
 import io.querator.client.work.StepOptions;
-import io.querator.client.work.Strictness;
 import io.querator.client.work.Worker;
 import io.querator.storage.embedded.EmbeddedPostgres;
 import jakarta.persistence.Basic;
@@ -33,7 +32,6 @@ import jakarta.persistence.EntityManager;
 import jakarta.persistence.EntityManagerFactory;
 import jakarta.persistence.Id;
 import java.nio.file.Path;
-import java.sql.SQLException;
 import java.time.Duration;
 import java.util.List;
 import java.util.Set;
@@ -47,7 +45,6 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.api.parallel.Execution;
 import org.junit.jupiter.api.parallel.ExecutionMode;
 import org.slf4j.LoggerFactory;
-import org.springframework.dao.DuplicateKeyException;
 import org.springframework.http.client.JdkClientHttpRequestFactory;
 import org.springframework.jdbc.core.JdbcTemplate;
 import org.springframework.jdbc.datasource.DriverManagerDataSource;
@@ -102,7 +99,7 @@ final class JavaLibrariesIT {
   static void start() throws Exception {
     node = LocalNode.start(Nodes.command(directory));
     client = QueratorClient.to(node.uri());
-    tasks = Tasks.strict(client, Strictness.V0_6);
+    tasks = new Tasks(client);
     bank =
         new LocalServer(
             "/",
@@ -248,37 +245,6 @@ final class JavaLibrariesIT {
                     () -> transactions.executeWithoutResult(_ -> entities.persist(duplicate)))
                 .code())
         .isEqualTo("23505");
-  }
-
-  @Test
-  void keepsTheStatusAndCodeInTheCopiesOfTheEarlierModes() {
-    try (Tasks earlier = Tasks.strict(client)) {
-      Job<Void> job =
-          run(
-              earlier,
-              order,
-              item -> {
-                try {
-                  item.once("charge", JavaLibrariesIT::charge);
-                } catch (HttpClientErrorException e) {
-                  seen.add(e.getStatusCode().value());
-                }
-                try {
-                  item.once("insert", JavaLibrariesIT::insertAgain);
-                } catch (DuplicateKeyException e) {
-                  seen.add(((SQLException) e.getMostSpecificCause()).getSQLState());
-                }
-                item.gather("nothing", List.of(), Boolean.class, _ -> true);
-                assertThat(checkpoints(earlier.job(order, item.origin())))
-                    .contains("402")
-                    .doesNotContain(TOKEN);
-              });
-
-      assertThat(job.status().state())
-          .as(job.status().item().getError())
-          .isEqualTo(JobState.COMPLETED);
-      assertThat(seen).containsExactly(402, "23505", 402, "23505");
-    }
   }
 
   @Test

@@ -7,7 +7,6 @@ import io.querator.client.QueratorClient;
 import io.querator.client.work.Codec;
 import io.querator.client.work.Handler;
 import io.querator.client.work.Reject;
-import io.querator.client.work.Strictness;
 import io.querator.client.work.Worker;
 import io.querator.node.command.User.Ended;
 import io.querator.node.contract.SharedServer;
@@ -123,12 +122,7 @@ final class RepairCommandsIT {
               });
         };
     try (QueratorClient client = server.client();
-        Worker _ =
-            Worker.builder(client, "bills")
-                .strict(Strictness.V0_6)
-                .handle(Codec.text(), bill)
-                .build()
-                .start()) {
+        Worker _ = Worker.builder(client, "bills").handle(Codec.text(), bill).build().start()) {
       user.awaitOut("--rerun-step", "explain bills " + id);
       assertThat(user.ok("cancel bills --parts", id).err()).contains("stays dead");
       assertThat(user.run("repair bills --rerun-step charge", id).with(1).err())

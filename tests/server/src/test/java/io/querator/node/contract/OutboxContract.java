@@ -25,7 +25,6 @@ import io.querator.client.message.StorageNotice;
 import io.querator.client.task.JobState;
 import io.querator.client.task.TaskQueue;
 import io.querator.client.task.Tasks;
-import io.querator.client.work.Strictness;
 import io.querator.node.contract.TestOutbox.Row;
 import io.querator.storage.StorageException;
 import io.querator.storage.database.Database;
@@ -232,7 +231,7 @@ public abstract class OutboxContract {
     application.commit(Row.of(queue, "", "{'alias': 'c'}").withKind("order"));
     record Order() {}
     var order = TaskQueue.named(queue).task("order", Order.class);
-    assertThat(Tasks.strict(client, Strictness.V0_6).jobByAlias(order, "c").cancel().state())
+    assertThat(new Tasks(client).jobByAlias(order, "c").cancel().state())
         .isEqualTo(JobState.CANCELLED);
   }
 

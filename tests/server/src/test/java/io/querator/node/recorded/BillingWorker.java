@@ -7,7 +7,6 @@ import io.querator.client.work.Item;
 import io.querator.client.work.Reject;
 import io.querator.client.work.StepFailure;
 import io.querator.client.work.StepOptions;
-import io.querator.client.work.Strictness;
 import io.querator.client.work.Worker;
 import java.io.IOException;
 import java.net.URI;
@@ -46,11 +45,7 @@ final class BillingWorker {
   private void run(URI node) {
     try (QueratorClient client = QueratorClient.to(node);
         Worker worker =
-            Worker.builder(client, QUEUE)
-                .strict(Strictness.V0_6)
-                .handle(String.class, this::bill)
-                .maxItems(2)
-                .build()) {
+            Worker.builder(client, QUEUE).handle(String.class, this::bill).maxItems(2).build()) {
       worker.start();
       await().atMost(Duration.ofMinutes(1)).until(() -> !worker.isRunning());
     }

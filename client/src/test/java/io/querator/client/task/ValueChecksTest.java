@@ -12,18 +12,15 @@ import com.fasterxml.jackson.annotation.JsonIgnoreProperties;
 import com.fasterxml.jackson.annotation.JsonInclude;
 import com.fasterxml.jackson.annotation.JsonManagedReference;
 import com.fasterxml.jackson.annotation.JsonProperty;
-import io.querator.client.QueratorClient;
 import io.querator.client.work.Handler;
 import io.querator.client.work.Item;
 import io.querator.client.work.Loop;
 import io.querator.client.work.Reject;
 import io.querator.client.work.Retired;
-import io.querator.client.work.Strictness;
 import java.math.BigDecimal;
 import java.time.Duration;
 import java.time.OffsetDateTime;
 import java.time.ZonedDateTime;
-import java.util.Collections;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
@@ -36,8 +33,8 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/// With the strictness of 0.6, values arrive unchanged, and survive changes to their classes.
-final class StrictValuesTest extends WorkflowFixture {
+/// Values arrive unchanged, and survive changes to their classes.
+final class ValueChecksTest extends WorkflowFixture {
   private static final ZonedDateTime BERLIN =
       ZonedDateTime.parse("2027-01-01T00:30+01:00[Europe/Berlin]");
   private static final Loose LOSSY = new Loose(Map.of("price", new BigDecimal("19.90")));
@@ -107,11 +104,6 @@ final class StrictValuesTest extends WorkflowFixture {
     @JsonManagedReference public Set<Folder> children = new HashSet<>();
   }
 
-  @Override
-  Tasks newTasks(QueratorClient client) {
-    return Tasks.strict(client, Strictness.V0_6);
-  }
-
   static List<Handler<Input>> lossyHandlers() {
     return List.of(
         item -> item.once("step", Loose.class, () -> LOSSY),
@@ -138,16 +130,6 @@ final class StrictValuesTest extends WorkflowFixture {
     assertThat(checkpoints()).noneMatch(stored -> stored.getValue().contains("price"));
   }
 
-  @ParameterizedTest
-  @MethodSource("lossyHandlers")
-  void acceptsThatValueInTheEarlierModes(Handler<Input> handler) {
-    try (Tasks earlier = Tasks.strict(node.client())) {
-      node.run(earlier.worker().handleVoid(WORKFLOW, handler).handleVoid(LOOSE, _ -> {}).build());
-    }
-
-    assertCompleted();
-  }
-
   @Test
   void refusesToSendSuchAValue() {
     for (Item.Action send :
@@ -162,17 +144,11 @@ final class StrictValuesTest extends WorkflowFixture {
   }
 
   @Test
-  void keepsOffsetsInEveryModeAndZonesOnRequest() throws Exception {
+  void keepsZonesOnRequest() throws Exception {
     Task<Meeting, Meeting> task = QUEUE.task("meet", Meeting.class, Meeting.class);
     Meeting meeting = new Meeting(BERLIN, BERLIN.toOffsetDateTime());
     assertThatThrownBy(() -> tasks.enqueue(task, meeting))
         .hasMessageContainingAll("payload.at", "namedZones");
-    try (Tasks earlier = new Tasks(node.client())) {
-      Job<Meeting> offset = earlier.enqueue(task, meeting);
-      node.run(earlier.worker().handle(task, Item::payload).build());
-      assertThat(offset.result(Duration.ZERO))
-          .isEqualTo(new Meeting(BERLIN.withFixedOffsetZone(), meeting.booked()));
-    }
 
     Job<Meeting> named = tasks.enqueue(task.namedZones(), meeting);
     node.run(
@@ -386,15 +362,10 @@ final class StrictValuesTest extends WorkflowFixture {
   }
 
   @Test
-  void comparesOnlyTheFirstValuesOfATypeInTheEarlierModes() {
+  void refusesAValueThatItsConstructorChanges() {
     Task<Serial, Void> task = QUEUE.task("serial", Serial.class);
     Serial serial = new Serial(0);
 
-    try (Tasks earlier = Tasks.strict(node.client())) {
-      earlier.enqueueAll(task.using(item -> item.delay(DAY)), Collections.nCopies(150, serial));
-    }
-
-    assertThat(Serial.CREATED).hasValue(1 + 100);
     assertThatThrownBy(() -> tasks.enqueue(task, serial)).hasMessageContaining("payload.number");
     node.runFor(Duration.ZERO, worker(item -> item.then(task.item(serial))));
     assertThat(job.status().item().getError()).contains("payload.number");

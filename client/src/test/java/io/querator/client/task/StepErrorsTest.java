@@ -5,7 +5,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import ch.qos.logback.classic.Level;
-import io.querator.client.QueratorClient;
 import io.querator.client.message.Checkpoint;
 import io.querator.client.work.Ending;
 import io.querator.client.work.FakeQueue;
@@ -16,7 +15,6 @@ import io.querator.client.work.Reject;
 import io.querator.client.work.SentryEvents;
 import io.querator.client.work.StepFailure;
 import io.querator.client.work.StepOptions;
-import io.querator.client.work.Strictness;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
@@ -28,12 +26,8 @@ import java.util.concurrent.Future;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.junit.jupiter.api.Test;
 
-/// What the rule of 0.6 means for Java's futures, threads and checked exceptions.
-final class StrictErrorsTest extends WorkflowFixture {
-  @Override
-  Tasks newTasks(QueratorClient client) {
-    return Tasks.strict(client, Strictness.V0_6);
-  }
+/// What a step's error means for Java's futures, threads and checked exceptions.
+final class StepErrorsTest extends WorkflowFixture {
 
   private void runAs(Task<Input, Void> task, Handler<Input> handler) {
     node.run(tasks.worker().handleVoid(task, handler).build());
@@ -123,7 +117,7 @@ final class StrictErrorsTest extends WorkflowFixture {
 
   @Test
   void appliesTheRuleToASingleHandler() {
-    assertThat(FakeQueue.runItem(this::swallow, new Input(0), Strictness.V0_6).kind())
+    assertThat(FakeQueue.runItem(this::swallow, new Input(0)).kind())
         .isEqualTo(Ending.Kind.RETRIED);
     assertThat(effects).containsExactly("card");
   }
