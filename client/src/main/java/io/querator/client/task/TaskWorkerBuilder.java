@@ -22,7 +22,6 @@ import org.jspecify.annotations.Nullable;
 /// Builds a [Worker] from tasks and their handlers. The worker gives back jobs of kinds that it
 /// does not know, without using an attempt. Not thread-safe.
 public final class TaskWorkerBuilder {
-  private static final Duration UNKNOWN_KIND_DELAY = Duration.ofSeconds(30);
 
   private final QueratorClient client;
   private final TaskRules rules;
@@ -188,7 +187,6 @@ public final class TaskWorkerBuilder {
     Declarations declarations = new Declarations(client, rules);
     Worker.Builder worker =
         Worker.builder(client, List.copyOf(queues.keySet()))
-            .giveBackUnknownKinds(UNKNOWN_KIND_DELAY)
             .afterMissingQueue(
                 queue -> declarations.registerAgain(requireNonNull(registrations.get(queue))));
     TaskWiring wiring = new TaskWiring(worker);

@@ -13,13 +13,12 @@ import org.jspecify.annotations.Nullable;
 ///
 /// @param batchesByRoute the handlers of a batch worker, which has no others
 /// @param middleware the outermost first
-/// @param unknownKindDelay the delay with which an item without a handler is released, or null to
-///   retry it
+/// @param unknownKindDelay the delay with which an item without a handler is released
 record Handlers(
     Map<Route, Handler<byte[]>> byRoute,
     Map<Route, BatchRoute<?>> batchesByRoute,
     List<Middleware> middleware,
-    @Nullable Duration unknownKindDelay,
+    Duration unknownKindDelay,
     TaskRules rules,
     BooleanSupplier inTransaction)
     implements Handler<byte[]> {
@@ -39,9 +38,7 @@ record Handlers(
     return new Handlers(
         Map.of(),
         Map.of(new Route(null, null), only),
-        List.of(),
-        null,
-        TaskRules.NONE,
+        List.of(), Unreadable.DELAY, TaskRules.NONE,
         NO_TRANSACTION);
   }
 
@@ -133,13 +130,7 @@ record Handlers(
   }
 
   private Verdict unknownKind(Item<?> item) {
-    if (unknownKindDelay != null) {
-      Log.unknownKind(item);
-      return new GiveBack(unknownKindDelay);
-    }
-    // Retried, since a newer worker may know the kind.
-    Log.warn("no handler for the item's kind", item);
-    return new RetryLater("no handler for kind '" + item.kind() + "'");
+    Log.unknownKind(item); return new GiveBack(unknownKindDelay);
   }
 
   boolean has(String queue, String kind) {

@@ -143,6 +143,10 @@ final class JsonFields {
       return false;
     }
 
+    boolean isEmpty() {
+      return names.isEmpty() && !sawRetired;
+    }
+
     /// Jackson reports some fields after it has left them, so their paths are looked up afterwards.
     Set<List<String>> paths(Supplier<String> json, @Nullable Object value) {
       if (names.isEmpty() || value == null) {

@@ -2,17 +2,19 @@ package io.querator.client.work;
 
 import java.io.ByteArrayInputStream;
 import java.io.OutputStream;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import tools.jackson.core.JsonParser;
 import tools.jackson.databind.DeserializationFeature;
 import tools.jackson.databind.ObjectReader;
 
-/// Reads the payloads of a batch as [Codec#json] does, but with one parser, because creating a
-/// parser costs as much as reading a small object. Used by one thread. It holds only memory.
+/// Reads the payloads of a batch as [JsonValues#readPayload] does, but with one parser, because
+/// creating a parser costs as much as reading a small object. Used by one thread. It holds only
+/// memory.
 ///
 /// The parser's input ends where the current payload ends, so a payload cannot affect another one.
-/// Whatever is not exactly one readable object is left to [Codec#json], which reports the error.
-final class JsonSeries<T> implements Codec<T> {
+/// Whatever is not exactly one readable object with known fields is left to that method.
+final class JsonSeries<T> {
   private static final OutputStream DISCARD = OutputStream.nullOutputStream();
 
   private final Class<T> type;
@@ -21,7 +23,7 @@ final class JsonSeries<T> implements Codec<T> {
   /// Null before the first payload, and after one that has left the parser in an unknown state.
   private @Nullable Reading idle;
 
-  private record Reading(ObjectReader reader, JsonParser parser) {}
+  private record Reading(ObjectReader reader, JsonParser parser, JsonFields.Unknown unknown) {}
 
   private static final class Input extends ByteArrayInputStream {
     Input() {
@@ -43,13 +45,12 @@ final class JsonSeries<T> implements Codec<T> {
     this.type = type;
   }
 
-  @Override
-  public T decode(byte[] payload) throws Exception {
+  T read(byte[] payload, Consumer<String> onUnknownField) throws ReflectiveOperationException {
     boolean isObject =
         payload.length > 0 && payload[0] == '{' && payload[payload.length - 1] == '}';
     T value = isObject ? readObject(payload) : null;
     if (value == null) {
-      return JsonValues.DEFAULT.readPayload(payload, type, null);
+      return JsonValues.DEFAULT.readPayload(payload, type, onUnknownField);
     }
     JsonValues.DEFAULT.checkHasFields(payload, type, value);
     return value;
@@ -64,7 +65,8 @@ final class JsonSeries<T> implements Codec<T> {
       reading = reading == null ? begin() : reading;
       JsonParser parser = reading.parser();
       T value = reading.reader().readValue(new Json.ExactIntegers(parser));
-      if (!parser.streamReadContext().inRoot()
+      if (!reading.unknown().isEmpty()
+          || !parser.streamReadContext().inRoot()
           || !input.isUsedUp()
           || parser.releaseBuffered(DISCARD) != 0) {
         return null;
@@ -78,8 +80,12 @@ final class JsonSeries<T> implements Codec<T> {
   }
 
   private Reading begin() {
+    JsonFields.Unknown unknown = JsonValues.DEFAULT.fields.new Unknown();
     ObjectReader reader =
-        Json.MAPPER.readerFor(type).without(DeserializationFeature.FAIL_ON_TRAILING_TOKENS);
-    return new Reading(reader, reader.createParser(input));
+        Json.MAPPER
+            .readerFor(type)
+            .withHandler(unknown)
+            .without(DeserializationFeature.FAIL_ON_TRAILING_TOKENS);
+    return new Reading(reader, reader.createParser(input), unknown);
   }
 }

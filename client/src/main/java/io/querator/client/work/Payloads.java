@@ -3,6 +3,7 @@ package io.querator.client.work;
 import java.nio.charset.CharacterCodingException;
 import java.time.Instant;
 import java.util.Locale;
+import java.util.function.Consumer;
 
 /// Decodes the payloads of handlers that name a class instead of a [Codec].
 ///
@@ -22,8 +23,14 @@ final class Payloads {
     }
   }
 
+  /// Reads JSON, and reports the paths of the fields that its type does not have.
+  private interface Reader<T> {
+    T read(byte[] payload, Consumer<String> onUnknownField) throws Exception;
+  }
+
   static <T> Decoder<T> of(Class<T> type) {
-    Decoder<T> single = of(type, Codec.json(type));
+    Decoder<T> single =
+        of(type, (payload, onUnknown) -> JsonValues.DEFAULT.readPayload(payload, type, onUnknown));
     return new Decoder<>() {
       @Override
       public T decode(Item<byte[]> item) throws Exception {
@@ -32,23 +39,24 @@ final class Payloads {
 
       @Override
       public Decoder<T> forBatch() {
-        return of(type, new JsonSeries<>(type));
+        return of(type, new JsonSeries<>(type)::read);
       }
     };
   }
 
-  private static <T> Decoder<T> of(Class<T> type, Codec<T> json) {
+  private static <T> Decoder<T> of(Class<T> type, Reader<T> reader) {
+    Decoder<T> json = item -> read(item, JsonValues.DEFAULT, reader);
     if (type != String.class && type != Object.class) {
-      return item -> json.decode(item.payload());
+      return json;
     }
     return item -> {
       String encoding = withoutParameters(item.encoding()).strip().toLowerCase(Locale.ROOT);
       if (encoding.endsWith("json")) {
-        return json.decode(item.payload());
+        return json.decode(item);
       }
       boolean unmarked = !encoding.equals("text") && !encoding.equals("bytes");
       if (unmarked && Json.isValid(item.payload(), type == String.class ? "\"" : "{[")) {
-        return json.decode(item.payload());
+        return json.decode(item);
       }
       return type.cast(
           type == String.class
@@ -62,29 +70,34 @@ final class Payloads {
     return end < 0 ? encoding : encoding.substring(0, end);
   }
 
-  /// Decodes the arguments of a task, which a newer producer may have extended.
+  /// Decodes the arguments of a task.
   static <T> Decoder<T> arguments(Class<T> type) {
     return item -> {
       JsonValues json = item.attempt().rules.json();
-      try {
-        return json.readPayload(item.payload(), type, name -> unknownArgument(item, name));
-      } catch (RuntimeException e) {
-        // A renamed argument is both missing and unknown, and must not end the jobs that are
-        // waiting.
-        json.fields.unknownBeside(e, item.payload()).ifPresent(name -> unknownArgument(item, name));
-        throw e;
-      }
+      return read(item, json, (payload, onUnknown) -> json.readPayload(payload, type, onUnknown));
     };
   }
 
-  private static void unknownArgument(Item<?> item, String name) {
-    if (!item.attempt().isInBatch()) {
-      throw item.attempt().workflow().unreadable().reportUnknown("the payload", name);
+  /// Gives the item back if it has an unknown field, which a newer producer may have added.
+  private static <T> T read(Item<byte[]> item, JsonValues json, Reader<T> reader) throws Exception {
+    try {
+      return reader.read(item.payload(), name -> giveBack(item, name));
+    } catch (RuntimeException e) {
+      // A renamed field is both missing and unknown, and must not end the jobs that are waiting.
+      json.fields.unknownBeside(e, item.payload()).ifPresent(name -> giveBack(item, name));
+      throw e;
     }
-    String problem =
-        "the task %s does not know the argument %s"
-            .formatted(Log.quote(item.kind()), Log.quote(name));
-    Log.warn(problem + "; the job is given back", item);
+  }
+
+  private static void giveBack(Item<?> item, String field) {
+    if (!item.attempt().isInBatch()) {
+      throw item.attempt().workflow().unreadable().reportUnknown("the payload", field);
+    }
+    Log.warn(
+        "the job is given back, because its payload has the unknown field "
+            + Log.quote(field)
+            + Unreadable.REMEDY,
+        item);
     item.attempt().declinedUntil = Instant.MAX;
     throw new GiveBack(Unreadable.DELAY);
   }

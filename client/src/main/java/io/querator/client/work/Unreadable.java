@@ -19,8 +19,8 @@ final class Unreadable {
   static final String NAME = "querator:unreadable";
 
   private static final int REASON_BYTES_MAX = 2_000;
-  private static final String REMEDY =
-      "; deploy code that can read it: give a new field a default, read a renamed field under its old name too (@JsonAlias), or list a field that no job needs in @Retired";
+  static final String REMEDY =
+      "; deploy code that can read it: give a new field a default, read a renamed field under its old name too (@JsonAlias), list a field that no job needs in @Retired, or let a payload have extra fields with @JsonIgnoreProperties(ignoreUnknown = true)";
 
   private final Attempt attempt;
   private final Records records;

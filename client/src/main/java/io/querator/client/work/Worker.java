@@ -273,7 +273,7 @@ public final class Worker implements AutoCloseable {
     private Duration cancelTimeout = Duration.ofSeconds(2);
     private Duration pollTimeout = Duration.ofSeconds(30);
     private @Nullable Duration maxRuntime;
-    private @Nullable Duration unknownKindDelay;
+    private Duration unknownKindDelay = Unreadable.DELAY;
     private String clientId =
         System.getenv().getOrDefault("HOSTNAME", "java") + "-" + ProcessHandle.current().pid();
     private long maxItems = Long.MAX_VALUE;
@@ -300,13 +300,14 @@ public final class Worker implements AutoCloseable {
     }
 
     /// Sets the handler for every kind that has no handler of its own. Payloads are read as JSON;
-    /// `String` and `Object` also accept plain text.
+    /// `String` and `Object` also accept plain text. An item with a field that `type` lacks is given
+    /// back, unless `type` has `@JsonIgnoreProperties(ignoreUnknown = true)`.
     public <T> Builder handle(Class<T> type, Handler<T> handler) {
       return route(new Route(null, null), Payloads.of(type), handler);
     }
 
     /// Sets the handler for every kind that has no handler of its own. Without one, such items are
-    /// retried.
+    /// [given back][#giveBackUnknownKinds].
     public <T> Builder handle(Codec<T> codec, Handler<T> handler) {
       return route(new Route(null, null), decoder(codec), handler);
     }
@@ -342,8 +343,7 @@ public final class Worker implements AutoCloseable {
     }
 
     /// Like [#handleQueue(String, String, Class, Handler)], for a payload that holds the arguments
-    /// of a task. If it has an argument that `type` lacks, the job is given back for 30 seconds, so
-    /// that a newer worker can run it.
+    /// of a task, and is read with the mapper of the tasks.
     public <T extends Record> Builder handleTask(
         String queue, String kind, Class<T> type, Handler<T> handler) {
       return routeTask(queue, kind, type, handler);
@@ -487,8 +487,8 @@ public final class Worker implements AutoCloseable {
       return this;
     }
 
-    /// Releases an item whose kind has no handler with this delay, so that it uses no attempt and
-    /// survives a rolling deploy. By default, such an item is retried.
+    /// The delay with which an item is released if its kind has no handler, so that it uses no
+    /// attempt and survives a rolling deploy. Defaults to 30 seconds.
     public Builder giveBackUnknownKinds(Duration delay) {
       unknownKindDelay = Ranges.check("delay", delay, Duration.ofSeconds(1), TIME_MAX);
       return this;

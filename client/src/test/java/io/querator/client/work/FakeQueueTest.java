@@ -78,8 +78,7 @@ final class FakeQueueTest {
         next.proceed();
       });
     }
-    queue.produceAll(
-        List.of(NewItem.json(Map.of("to", "ada", "new", 1)).kind("mail"), NewItem.text("hi")));
+    queue.produceAll(List.of(NewItem.json(Map.of("to", "ada")).kind("mail"), NewItem.text("hi")));
 
     assertThat(queue.drain(worker.build())).containsExactly(Ending.COMPLETED, Ending.COMPLETED);
     assertThat(seen).containsExactly("outer", "inner", "ada", "outer", "inner", "hi");
@@ -182,11 +181,13 @@ final class FakeQueueTest {
   }
 
   @Test
-  void retriesWhereTheProgramIsAtFault() {
+  void keepsAnItemWhereTheProgramIsAtFault() {
     Worker worker = Worker.builder(client, "q").handle("abstract", Runnable.class, _ -> {}).build();
     queue.produceAll(List.of(NewItem.text("{}").kind("abstract"), NewItem.text("{}").kind("new")));
 
-    assertThat(queue.drain(worker)).map(Ending::kind).containsOnly(Ending.Kind.RETRIED);
+    assertThat(queue.drain(worker))
+        .map(Ending::kind)
+        .containsExactly(Ending.Kind.RETRIED, Ending.Kind.RELEASED);
     assertThat(queue.drain(worker)).hasSize(2);
   }
 

@@ -3,8 +3,10 @@ package io.querator.client.work;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.function.Consumer;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -22,6 +24,7 @@ final class JsonSeriesTest {
           GOOD,
           "{}",
           "{\"other\":{\"user\":2}}",
+          "{\"user\":2,\"other\":2}",
           "{\"user\":19.99}",
           "{\"user\":3,\"page\":\"" + "x".repeat(20_000) + "\"}",
           " {\"user\":4}\n",
@@ -52,9 +55,14 @@ final class JsonSeriesTest {
     }
   }
 
-  private static Object outcome(Codec<?> codec, String payload) {
+  private interface Reader {
+    Object read(byte[] payload, Consumer<String> onUnknownField) throws Exception;
+  }
+
+  private static Object outcome(Reader reader, String payload) {
+    List<String> unknown = new ArrayList<>();
     try {
-      return String.valueOf(codec.decode(payload.getBytes(UTF_8)));
+      return reader.read(payload.getBytes(UTF_8), unknown::add) + " " + unknown;
     } catch (Exception e) {
       return List.of(e.getClass(), String.valueOf(e.getMessage()));
     }
@@ -65,10 +73,11 @@ final class JsonSeriesTest {
   void givesEachPayloadTheValueOrErrorThatItHasAlone(Class<?> type) {
     for (String first : PAYLOADS) {
       for (String second : PAYLOADS) {
-        Codec<?> series = new JsonSeries<>(type);
+        Reader series = new JsonSeries<>(type)::read;
+        Reader alone = (json, onUnknown) -> JsonValues.DEFAULT.readPayload(json, type, onUnknown);
 
         for (String payload : List.of(first, second, GOOD)) {
-          assertThat(outcome(series, payload)).isEqualTo(outcome(Codec.json(type), payload));
+          assertThat(outcome(series, payload)).isEqualTo(outcome(alone, payload));
         }
       }
     }
@@ -76,11 +85,11 @@ final class JsonSeriesTest {
 
   @Test
   void readsGoodPayloadsWithOneParser() throws Exception {
-    Codec<End> series = new JsonSeries<>(End.class);
+    JsonSeries<End> series = new JsonSeries<>(End.class);
     byte[] payload = GOOD.getBytes(UTF_8);
 
-    End first = series.decode(payload);
-    End second = series.decode(payload);
+    End first = series.read(payload, _ -> {});
+    End second = series.read(payload, _ -> {});
 
     assertThat(second.offset()).isEqualTo(first.offset() + payload.length);
   }

@@ -61,10 +61,9 @@ final class PayloadsTest {
         .isEqualTo(Map.of("id", 3889108265204450030L));
   }
 
-  @ParameterizedTest
-  @ValueSource(strings = {"{}", "{\"order\":17}"})
-  void refusesAnObjectWithoutAnyFieldOfTheRecord(String json) {
-    assertThatThrownBy(() -> read(Mail.class, json))
+  @ParameterizedTest @ValueSource(strings = {"{}", "{\"order\":17}"})
+void refusesAnObjectWithoutAnyFieldOfTheRecord(String json) {
+assertThatThrownBy(() -> Codec.json(Mail.class).decode(json.getBytes(UTF_8)))
         .hasMessageEndingWith("none of the fields of %s: to, subject, copy", Mail.class.getName());
   }
 

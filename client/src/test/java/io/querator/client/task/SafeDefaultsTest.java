@@ -1,0 +1,69 @@
+package io.querator.client.task;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.fasterxml.jackson.annotation.JsonIgnoreProperties;
+import io.querator.client.work.Ending;
+import io.querator.client.work.FakeQueue;
+import io.querator.client.work.NewItem;
+import io.querator.client.work.Worker;
+import java.util.List;
+import java.util.Map;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/// Obvious programs, which set no option, lose no work.
+final class SafeDefaultsTest extends WorkflowFixture {
+  @JsonIgnoreProperties(ignoreUnknown = true)
+  record Tolerant(int number) {}
+
+  private static final NewItem EXTENDED = NewItem.json(Map.of("number", 7, "dryRun", true));
+
+  private final FakeQueue queue = new FakeQueue();
+  private final Worker.Builder plain = Worker.builder(node.client(), "fake");
+
+  private List<Ending.Kind> drain() {
+    return queue.drain(plain.build()).stream().map(Ending::kind).toList();
+  }
+
+  @Test
+  void givesBackAnUnknownKind() {
+    queue.produce(NewItem.text("").kind("newer"));
+    plain.handle("known", String.class, effects::add);
+
+    assertThat(drain()).containsExactly(Ending.Kind.RELEASED);
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void givesBackAnUnknownFieldUnlessTheClassWelcomesIt(boolean batches) {
+    queue.produceAll(
+        List.of(EXTENDED.kind("a"), NewItem.json(new Input(1)).kind("a"), EXTENDED.kind("b")));
+    if (batches) {
+      plain
+          .batches(10)
+          .handleBatch("a", Input.class, all -> all.forEach(one -> effects.add(one.payload())))
+          .handleBatch("b", Tolerant.class, all -> effects.add(all.getFirst().payload()));
+    } else {
+      plain
+          .handle("a", Input.class, item -> effects.add(item.payload()))
+          .handle("b", Tolerant.class, item -> effects.add(item.payload()));
+    }
+
+    assertThat(drain())
+        .containsExactly(Ending.Kind.RELEASED, Ending.Kind.COMPLETED, Ending.Kind.COMPLETED);
+    assertThat(effects).containsExactlyInAnyOrder(new Input(1), new Tolerant(7));
+  }
+
+  @Test
+  void runsATaskWhoseClassWelcomesExtraFields() {
+    job.cancel();
+    node.queue("jobs").produce(EXTENDED.kind("open"));
+    Task<Tolerant, Void> task = QUEUE.task("open", Tolerant.class);
+
+    node.run(tasks.worker().handleVoid(task, item -> effects.add(item.payload())).build());
+
+    assertThat(effects).containsExactly(new Tolerant(7));
+  }
+}
