@@ -26,10 +26,4 @@ public interface Codec<T> {
   static <T> Codec<T> json(Class<T> type) {
     return Json.codec(type);
   }
-
-  /// JSON, read with Jackson's defaults. A fraction for an integer field is cut off, and an object
-  /// may lack all fields of a record.
-  static <T> Codec<T> lenientJson(Class<T> type) {
-    return Json.Lenient.codec(type);
-  }
 }

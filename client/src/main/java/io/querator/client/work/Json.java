@@ -15,10 +15,8 @@ import tools.jackson.core.exc.StreamReadException;
 import tools.jackson.core.util.JsonParserDelegate;
 import tools.jackson.databind.BeanDescription;
 import tools.jackson.databind.DeserializationFeature;
-import tools.jackson.databind.ObjectReader;
 import tools.jackson.databind.SerializationConfig;
 import tools.jackson.databind.cfg.DateTimeFeature;
-import tools.jackson.databind.exc.InvalidDefinitionException;
 import tools.jackson.databind.json.JsonMapper;
 import tools.jackson.databind.module.SimpleModule;
 import tools.jackson.databind.ser.BeanPropertyWriter;
@@ -49,28 +47,6 @@ final class Json {
 
   @JsonInclude(JsonInclude.Include.NON_NULL)
   private interface WithoutNulls {}
-
-  /// Jackson with its defaults, which is set up only if a program asks for it.
-  static final class Lenient {
-    private static final JsonMapper PLAIN = new JsonMapper();
-
-    private Lenient() {}
-
-    static byte[] encode(Object value) {
-      return PLAIN.writeValueAsBytes(value);
-    }
-
-    static <T> Codec<T> codec(Class<T> type) {
-      ObjectReader reader = PLAIN.readerFor(type);
-      return payload -> {
-        try {
-          return reader.readValue(payload);
-        } catch (InvalidDefinitionException e) {
-          throw new Handlers.UnusableTypeException(type, e);
-        }
-      };
-    }
-  }
 
   static byte[] encode(Object value) {
     return MAPPER.writeValueAsBytes(value);

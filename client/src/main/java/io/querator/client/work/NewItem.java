@@ -46,11 +46,6 @@ public final class NewItem {
     return of(Json.encode(requireNonNull(payload, "payload")), "json");
   }
 
-  /// Like [#json], but with Jackson's defaults, which write an object without getters as `{}`.
-  public static NewItem lenientJson(Object payload) {
-    return of(Json.Lenient.encode(requireNonNull(payload, "payload")), "json");
-  }
-
   /// Creates an item with a UTF-8 payload and the encoding `text`.
   public static NewItem text(String payload) {
     return of(encodable("payload", payload).getBytes(UTF_8), "text");

@@ -61,9 +61,10 @@ final class PayloadsTest {
         .isEqualTo(Map.of("id", 3889108265204450030L));
   }
 
-  @ParameterizedTest @ValueSource(strings = {"{}", "{\"order\":17}"})
-void refusesAnObjectWithoutAnyFieldOfTheRecord(String json) {
-assertThatThrownBy(() -> Codec.json(Mail.class).decode(json.getBytes(UTF_8)))
+  @ParameterizedTest
+  @ValueSource(strings = {"{}", "{\"order\":17}"})
+  void refusesAnObjectWithoutAnyFieldOfTheRecord(String json) {
+    assertThatThrownBy(() -> Codec.json(Mail.class).decode(json.getBytes(UTF_8)))
         .hasMessageEndingWith("none of the fields of %s: to, subject, copy", Mail.class.getName());
   }
 
@@ -83,15 +84,6 @@ assertThatThrownBy(() -> Codec.json(Mail.class).decode(json.getBytes(UTF_8)))
       assertThatThrownBy(() -> read(Price.class, json))
           .hasMessageContaining("expected an integer, but found 19.99");
     }
-  }
-
-  @Test
-  void followsJacksonsDefaultsOnRequest() throws Exception {
-    byte[] empty = NewItem.lenientJson(new Hidden()).message().getBytes().toByteArray();
-
-    assertThat(empty).asString(UTF_8).isEqualTo("{}");
-    assertThat(Codec.lenientJson(Mail.class).decode(empty).to()).isNull();
-    assertThat(Codec.lenientJson(Long.class).decode("19.99".getBytes(UTF_8))).isEqualTo(19);
   }
 
   @Test
