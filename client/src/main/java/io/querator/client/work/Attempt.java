@@ -131,7 +131,12 @@ final class Attempt {
     }
   }
 
-  /// Whether a release with a delay also holds the queue's deliveries.
+  /// Returns the outcome for what [#supervise] has thrown.
+Ending endingOf(Throwable thrown) {
+Ending ending = Ending.of(thrown);
+return Optional.ofNullable(workflow).flatMap(used -> used.errors().note()).map(ending::withNote).orElse(ending); }
+
+/// Whether a release with a delay also holds the queue's deliveries.
   boolean holdsQueue() {
     return holdsQueue;
   }

@@ -83,6 +83,7 @@ record BatchCall(Handlers handlers, @Nullable BatchRoute<?> route, List<Held> it
 
   private static Failure failure(Throwable thrown, boolean stackTraces) {
     Throwable error = Throwables.normalize(Throwables.unwrapVerdict(thrown));
-    return new Failure(error, stackTraces ? Ending.withStackTrace(error) : Ending.of(error));
+    Ending ending = Ending.of(error);
+    return new Failure(error, stackTraces ? ending.withStackTrace(error) : ending);
   }
 }

@@ -54,13 +54,18 @@ public record Ending(Kind kind, String error, @Nullable Duration delay) {
     return new Ending(kind, Credentials.mask(error), delay);
   }
 
-  /// Like [#of], with the stack trace of a failure after the first line of its error.
-  static Ending withStackTrace(Throwable thrown) {
-    Ending ending = of(thrown);
-    int room = Limits.ITEM_ERROR_BYTES_MAX - Text.utf8Bytes(ending.error);
-    return thrown instanceof Verdict
-        ? ending
-        : retried(ending.error + Throwables.stackTrace(thrown, room));
+  /// Adds a note to the error of a failure, which is shortened to make room.
+  Ending withNote(String note) {
+    int room = Math.max(0, Limits.ITEM_ERROR_BYTES_MAX - Text.utf8Bytes("; " + note));
+    return kind == Kind.RELEASED
+        ? this
+        : new Ending(kind, storable(error, room) + "; " + note, delay);
+  }
+
+  /// Adds the stack trace of `thrown` to the error, unless it is a [Verdict].
+  Ending withStackTrace(Throwable thrown) {
+    int room = Limits.ITEM_ERROR_BYTES_MAX - Text.utf8Bytes(error);
+    return thrown instanceof Verdict ? this : retried(error + Throwables.stackTrace(thrown, room));
   }
 
   /// Formats the delay for a request.

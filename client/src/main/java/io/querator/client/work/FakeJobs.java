@@ -104,7 +104,7 @@ final class FakeJobs {
     } catch (Exception | Attempt.Unwind e) {
       Throwable thrown = Throwables.normalize(e);
       item.attempt().noteHold(thrown);
-      return Ending.of(thrown);
+      return item.attempt().endingOf(thrown);
     }
   }
 

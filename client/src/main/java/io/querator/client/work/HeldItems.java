@@ -199,7 +199,7 @@ final class HeldItems implements Holder {
     Ending ending =
         cancellation
             .map(settings.patience()::after)
-            .orElse(thrown == null ? Ending.COMPLETED : endingOf(thrown));
+            .orElse(thrown == null ? Ending.COMPLETED : endingOf(held, thrown));
     Throwable failure = thrown;
     return () -> {
       held.thrown = failure;
@@ -207,8 +207,9 @@ final class HeldItems implements Holder {
     };
   }
 
-  private Ending endingOf(Throwable thrown) {
-    return settings.stackTraces() ? Ending.withStackTrace(thrown) : Ending.of(thrown);
+  private Ending endingOf(Held held, Throwable thrown) {
+    Ending ending = held.item.attempt().endingOf(thrown);
+    return settings.stackTraces() ? ending.withStackTrace(thrown) : ending;
   }
 
   private void handled(Held held, Ending ending, Context trace) {

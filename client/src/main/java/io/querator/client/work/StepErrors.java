@@ -32,6 +32,9 @@ final class StepErrors {
   private final AtomicBoolean recorded = new AtomicBoolean();
   private volatile boolean continued;
 
+  /// A step whose error the handler has caught in vain.
+  private volatile @Nullable Step<?> caught;
+
   /// The error of an outermost step without `attempts`.
   private record Failure(RunningStep running, Throwable error) {}
 
@@ -137,6 +140,7 @@ final class StepErrors {
       Step<?> step = failure.running().step;
       boolean ignored = continued || thrown == null || failure.running().caughtInnerError;
       if (ignored) {
+        caught = step;
         Log.aboutStep(
             "the handler tried to continue after a step failed, but a step's error ends the attempt; to recover, give the step attempts and catch Reject",
             attempt,
@@ -149,6 +153,14 @@ final class StepErrors {
         failedSteps.noteError(step, failure.error(), ignored);
       }
     }
+  }
+
+  /// Explains, in the job's error, why the handler's fallback has not run.
+  Optional<String> note() {
+    return Optional.ofNullable(caught)
+        .map(step ->
+            "a step's error ends the attempt, but the handler caught that of %s and tried to continue. To recover, give that step attempts and catch Reject."
+                .formatted(step));
   }
 
   /// Returns what ends the attempt, given what the handler has thrown.

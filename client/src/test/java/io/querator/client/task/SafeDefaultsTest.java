@@ -1,5 +1,8 @@
 package io.querator.client.task;
 
+import java.io.IOException;
+import io.querator.client.work.Handler;
+import io.querator.client.work.Reject;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.annotation.JsonIgnoreProperties;
@@ -65,5 +68,37 @@ final class SafeDefaultsTest extends WorkflowFixture {
     node.run(tasks.worker().handleVoid(task, item -> effects.add(item.payload())).build());
 
     assertThat(effects).containsExactly(new Tolerant(7));
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void explainsThatADeadJobHasCaughtAStepsErrorInVain(boolean ownLimit) {
+    Handler<Input> handler = item -> {
+          try {
+            item.once("card", failing("card", new IOException("declined" + "!".repeat(5_000))));
+          } catch (IOException e) {
+            step(item, "invoice");
+          }
+        };
+
+    run(ownLimit ? Handler.withMaxAttempts(2, handler) : handler);
+
+    assertThat(job.status().state()).isEqualTo(JobState.DEAD);
+    assertThat(job.status().item().getError())
+        .startsWith("java.io.IOException: declined")
+        .contains("caught that of the step 'card'", "give that step attempts and catch Reject");
+  }
+
+  @Test
+  void addsNoExplanationIfTheHandlerRejectsTheJobItself() {
+    run(item -> {
+      try {
+        item.once("card", failing("card", new IOException()));
+      } catch (IOException e) {
+        throw new Reject("given up");
+      }
+    });
+
+    assertThat(job.status().item().getError()).isEqualTo("given up");
   }
 }

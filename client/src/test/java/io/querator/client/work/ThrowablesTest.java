@@ -49,7 +49,7 @@ final class ThrowablesTest {
   void cutsTheStackTracesOfAnExceptionAndItsCauseToFit() {
     Exception outer = new IllegalStateException("upload failed", new IOException("disk full"));
 
-    String error = Ending.withStackTrace(outer).error();
+    String error = Ending.of(outer).withStackTrace(outer).error();
 
     assertThat(error.lines().findFirst()).contains(throwing(outer).error());
     assertThat(error)
