@@ -69,7 +69,7 @@ final class Registration {
           now -> ChangeLog.compare("the worker changed a failure handler: " + subject, old, now));
       if (own.isEmpty() && served.contains(old.getKind()) && !served.contains(old.getHandler())) {
         ChangeLog.warn(
-            "this worker lacks the failure handler that the queue has for its task; add it with onFailure, or apply remove: true: "
+            "this worker lacks the failure handler that the queue has for its task; add it with onFailureFinal or onFailureResumable, or apply remove: true: "
                 + subject);
       }
     }

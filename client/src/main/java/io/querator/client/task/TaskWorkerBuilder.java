@@ -110,23 +110,26 @@ public final class TaskWorkerBuilder {
             .handle(task.queue(), task.kind(), task.signature.payload(), limited));
   }
 
-  /// Sets the handler that runs when a job of the task dies or is cancelled. The queue needs
-  /// `keep`. It adds one job of the kind `KIND.on_failure` for each failure, which has the queue's
-  /// retries and steps of its own.
-  ///
-  /// @throws IllegalArgumentException if the task already has a failure handler
-  public <P extends Record> TaskWorkerBuilder onFailure(
-      Task<P, ?> task, Failed.Handler<P> handler) {
-    return onFailure((ObjectTask<P, ?>) task, handler);
-  }
+  /// Always throws, because neither kind of failure handler is a safe default.
+///
+/// @deprecated use [#onFailureFinal] or [#onFailureResumable]
+// Previous release: its programs call this method, and have to learn what to choose.
+@Deprecated
+@SuppressWarnings("DoNotCallSuggester")
+public <P> TaskWorkerBuilder onFailure(ObjectTask<P, ?> task, Failed.Handler<P> handler) {
+throw new IllegalArgumentException("the failure handler of the %s must say whether it is final: call onFailureFinal if it undoes steps, so that the failed job can only be restarted; call onFailureResumable if it only reports, so that a redrive may resume after the finished steps".formatted(task)); }
 
-  /// The same, for a payload of any class.
-  public <P> TaskWorkerBuilder onFailure(ObjectTask<P, ?> task, Failed.Handler<P> handler) {
-    return addFailureHandler(task, handler, false);
-  }
+/// Sets the handler that runs when a job of the task dies or is cancelled, and that undoes none of
+/// its steps. A redrive may resume the failed job.
+///
+/// The queue needs `keep`. It adds one job of the kind `KIND.on_failure` for each failure, which
+/// has the queue's retries and steps of its own.
+///
+/// @throws IllegalArgumentException if the task already has a failure handler
+public <P> TaskWorkerBuilder onFailureResumable(ObjectTask<P, ?> task, Failed.Handler<P> handler) { return addFailureHandler(task, handler, false); }
 
-  /// Like [#onFailure], for a handler that undoes steps. A failed job can then be restarted, but
-  /// not resumed.
+/// Like [#onFailureResumable], for a handler that undoes steps. A failed job can then be
+  /// restarted, but not resumed.
   public <P extends Record> TaskWorkerBuilder onFailureFinal(
       Task<P, ?> task, Failed.Handler<P> handler) {
     return onFailureFinal((ObjectTask<P, ?>) task, handler);

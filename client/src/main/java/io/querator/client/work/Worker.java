@@ -355,7 +355,7 @@ public final class Worker implements AutoCloseable {
     }
 
     /// Handles the jobs of `kind` that a queue adds for a failure handler. This does not register
-    /// the handler with the queue, as [io.querator.client.task.TaskWorkerBuilder#onFailure] does.
+    /// the handler with the queue, as a worker of tasks does.
     ///
     /// @param type the arguments of the jobs that fail
     public <T extends Record> Builder handleFailures(

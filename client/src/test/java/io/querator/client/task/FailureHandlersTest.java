@@ -42,7 +42,7 @@ final class FailureHandlersTest extends WorkflowFixture {
     TaskWorkerBuilder worker = tasks.worker().handleVoid(WORKFLOW, handler);
     return (isFinal
             ? worker.onFailureFinal(WORKFLOW, onFailure)
-            : worker.onFailure(WORKFLOW, onFailure))
+            : worker.onFailureResumable(WORKFLOW, onFailure))
         .build();
   }
 
@@ -291,7 +291,8 @@ final class FailureHandlersTest extends WorkflowFixture {
               new QueratorClient(
                   ClientSettings.of(URI.create("http://querator.invalid")), forgetting);
           Tasks served = new Tasks(client);
-          Worker worker = served.worker().onFailure(WORKFLOW, (failed, item) -> {}).build()) {
+          Worker worker =
+              served.worker().onFailureResumable(WORKFLOW, (failed, item) -> {}).build()) {
         assertThat(calls).containsOnlyOnce(Call.QUEUES_INFO);
 
         worker.start();
@@ -385,7 +386,7 @@ final class FailureHandlersTest extends WorkflowFixture {
                   item.once("reserve", () -> {});
                   return item.waitFor("never", Input.class);
                 })
-            .onFailure(
+            .onFailureResumable(
                 ECHO,
                 (failed, item) ->
                     item.once(
@@ -408,7 +409,7 @@ final class FailureHandlersTest extends WorkflowFixture {
   @Test
   void refusesASecondHandlerAndAQueueWithoutKeep() {
     Task<Input, Void> task = TaskQueue.named("forgetful").task("order", Input.class);
-    TaskWorkerBuilder worker = tasks.worker().onFailure(task, (failed, item) -> {});
+    TaskWorkerBuilder worker = tasks.worker().onFailureResumable(task, (failed, item) -> {});
 
     assertThatThrownBy(() -> worker.onFailureFinal(task, (failed, item) -> {}))
         .hasMessageContaining("already has a failure handler");
@@ -440,7 +441,7 @@ final class FailureHandlersTest extends WorkflowFixture {
             new QueratorClient(ClientSettings.of(URI.create("http://querator.invalid")), refusing);
         Tasks restricted = new Tasks(client)) {
       restricted.worker().handleVoid(WORKFLOW, item -> {}).build().close();
-      restricted.worker().onFailure(WORKFLOW, (failed, item) -> {}).build().close();
+      restricted.worker().onFailureResumable(WORKFLOW, (failed, item) -> {}).build().close();
 
       assertThatThrownBy(restricted.worker().onFailureFinal(WORKFLOW, (failed, item) -> {})::build)
           .hasMessageContaining("apply: failure_handlers: [{kind: \"workflow\", final: true}]");

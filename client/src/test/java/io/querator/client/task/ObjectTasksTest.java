@@ -66,7 +66,7 @@ final class ObjectTasksTest extends WorkflowFixture {
                 _ -> {
                   throw new Reject("no");
                 })
-            .onFailure(MAIL, (failed, _) -> effects.add(failed.payload().getTo()))
+            .onFailureResumable(MAIL, (failed, _) -> effects.add(failed.payload().getTo()))
             .build());
 
     assertThat(effects).containsExactly("ada");

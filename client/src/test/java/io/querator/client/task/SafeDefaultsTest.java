@@ -1,5 +1,6 @@
 package io.querator.client.task;
 
+import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
 import java.io.IOException;
 import io.querator.client.work.Handler;
 import io.querator.client.work.Reject;
@@ -100,5 +101,13 @@ final class SafeDefaultsTest extends WorkflowFixture {
     });
 
     assertThat(job.status().item().getError()).isEqualTo("given up");
+  }
+
+  @Test
+  @SuppressWarnings("deprecation")
+  void asksWhetherAFailureHandlerIsFinal() {
+    assertThatIllegalArgumentException()
+        .isThrownBy(() -> tasks.worker().onFailure(WORKFLOW, (_, _) -> {}))
+        .withMessageContainingAll("onFailureFinal", "onFailureResumable");
   }
 }

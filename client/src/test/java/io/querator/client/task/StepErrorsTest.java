@@ -296,7 +296,7 @@ final class StepErrorsTest extends WorkflowFixture {
                   item.waitFor("late", Integer.class, DAY, 0);
                   throw new Reject("no");
                 })
-            .onFailure(
+            .onFailureResumable(
                 WORKFLOW,
                 (failed, _) ->
                     effects.addAll(

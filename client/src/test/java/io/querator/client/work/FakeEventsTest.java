@@ -262,7 +262,11 @@ final class FakeEventsTest {
           fixed.handle(item);
         };
     Worker first =
-        tasks.worker().handleVoid(task, broken).onFailure(task, (_, _) -> seen.add("dead")).build();
+        tasks
+            .worker()
+            .handleVoid(task, broken)
+            .onFailureResumable(task, (_, _) -> seen.add("dead"))
+            .build();
 
     assertThat(node.run(first)).hasSize(2);
     assertThat(node.runFor(Duration.ofHours(2), first)).hasSize(120);

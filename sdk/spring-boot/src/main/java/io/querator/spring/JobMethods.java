@@ -171,11 +171,14 @@ final class JobMethods {
     claim("the failures of the " + task, method);
     Assert.isTrue(!batchWorkers.containsKey(task.queue()), LISTS_ONLY);
     setup.observations.addKind(task.kind() + ".on_failure");
+    Assert.isTrue(
+        method.annotation().undoes() != method.annotation().resumable(),
+        "set either undoes = true if the method undoes steps, so that the failed job can only be restarted, or resumable = true if it only reports, so that a redrive may resume after the finished steps");
     Failed.Handler<Object> handler =
         (failed, item) -> ReturnedValues.check(method.call(failed, item));
     return method.annotation().undoes()
         ? worker.onFailureFinal(task, handler)
-        : worker.onFailure(task, handler);
+        : worker.onFailureResumable(task, handler);
   }
 
   @SuppressWarnings("unchecked") // The values reach the method by reflection, which checks them.

@@ -82,7 +82,7 @@ final class HandlersTest {
       throw new IOException("timeout");
     }
 
-    @OnJobFailure
+    @OnJobFailure(resumable = true)
     void apologize(Failed<Charge> failed) {
       log.add("failed " + failed.payload().temporary());
     }
@@ -130,7 +130,7 @@ final class HandlersTest {
       return charge.temporary() ? List.of(new IOException("timeout")) : new CompletableFuture<>();
     }
 
-    @OnJobFailure
+    @OnJobFailure(resumable = true)
     Stream<String> apologize(Failed<Charge> failed) {
       return Stream.of("sorry");
     }

@@ -136,6 +136,11 @@ final class SetupTest {
     void send(Failed<Sms> failed) {}
   }
 
+  static class Undecided {
+    @OnJobFailure
+    void send(Failed<Mail> failed) {}
+  }
+
   static class TypedItem {
     @OnJobFailure
     void send(Failed<Mail> failed, Item<Mail> item) {}
@@ -165,6 +170,7 @@ final class SetupTest {
           FailedBatch, must take a list of items
           NoJob, no bean has an @OnJob method
           TypedItem, optionally Item<?>
+          Undecided, set either undoes = true
           """)
   void namesAWrongMethod(String bean, String reason) throws ClassNotFoundException {
     Applications.FAKED
@@ -182,6 +188,7 @@ final class SetupTest {
           """
           url=, querator.url must be a URL
           url=localhost:2319, querator.url must be a URL
+          strict=0.6, querator.strict
           worker.concurency=5, querator.worker.concurency
           worker.concurrency=0, querator.worker: concurrency
           worker.grace=soon, querator.worker.grace
