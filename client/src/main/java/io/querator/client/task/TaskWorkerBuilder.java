@@ -11,7 +11,6 @@ import io.querator.client.work.Item;
 import io.querator.client.work.TaskRules;
 import io.querator.client.work.TaskWiring;
 import io.querator.client.work.Worker;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -102,33 +101,39 @@ public final class TaskWorkerBuilder {
   }
 
   private <P> TaskWorkerBuilder add(ObjectTask<P, ?> task, Handler<P> handler) {
-    addTask(task);
     Handler<P> limited =
         task.retries.applyTo(task.signature.rules().applyTo(handler, task.signature.result()));
+    addTask(task);
     return configure(worker ->
         new TaskWiring(worker)
             .handle(task.queue(), task.kind(), task.signature.payload(), limited));
   }
 
   /// Always throws, because neither kind of failure handler is a safe default.
-///
-/// @deprecated use [#onFailureFinal] or [#onFailureResumable]
-// Previous release: its programs call this method, and have to learn what to choose.
-@Deprecated
-@SuppressWarnings("DoNotCallSuggester")
-public <P> TaskWorkerBuilder onFailure(ObjectTask<P, ?> task, Failed.Handler<P> handler) {
-throw new IllegalArgumentException("the failure handler of the %s must say whether it is final: call onFailureFinal if it undoes steps, so that the failed job can only be restarted; call onFailureResumable if it only reports, so that a redrive may resume after the finished steps".formatted(task)); }
+  ///
+  /// @deprecated use [#onFailureFinal] or [#onFailureResumable]
+  // Previous release: its programs call this method, and have to learn what to choose.
+  @Deprecated
+  @SuppressWarnings("DoNotCallSuggester")
+  public <P> TaskWorkerBuilder onFailure(ObjectTask<P, ?> task, Failed.Handler<P> handler) {
+    throw new IllegalArgumentException(
+        "the failure handler of the %s must say whether it is final: call onFailureFinal if it undoes steps, so that the failed job can only be restarted; call onFailureResumable if it only reports, so that a redrive may resume after the finished steps"
+            .formatted(task));
+  }
 
-/// Sets the handler that runs when a job of the task dies or is cancelled, and that undoes none of
-/// its steps. A redrive may resume the failed job.
-///
-/// The queue needs `keep`. It adds one job of the kind `KIND.on_failure` for each failure, which
-/// has the queue's retries and steps of its own.
-///
-/// @throws IllegalArgumentException if the task already has a failure handler
-public <P> TaskWorkerBuilder onFailureResumable(ObjectTask<P, ?> task, Failed.Handler<P> handler) { return addFailureHandler(task, handler, false); }
+  /// Sets the handler that runs when a job of the task dies or is cancelled, and that undoes none
+  /// of its steps. A redrive may resume the failed job.
+  ///
+  /// The queue needs `keep`. It adds one job of the kind `KIND.on_failure` for each failure, which
+  /// has the queue's retries and steps of its own.
+  ///
+  /// @throws IllegalArgumentException if the task already has a failure handler
+  public <P> TaskWorkerBuilder onFailureResumable(
+      ObjectTask<P, ?> task, Failed.Handler<P> handler) {
+    return addFailureHandler(task, handler, false);
+  }
 
-/// Like [#onFailureResumable], for a handler that undoes steps. A failed job can then be
+  /// Like [#onFailureResumable], for a handler that undoes steps. A failed job can then be
   /// restarted, but not resumed.
   public <P extends Record> TaskWorkerBuilder onFailureFinal(
       Task<P, ?> task, Failed.Handler<P> handler) {
@@ -142,13 +147,8 @@ public <P> TaskWorkerBuilder onFailureResumable(ObjectTask<P, ?> task, Failed.Ha
 
   private <P> TaskWorkerBuilder addFailureHandler(
       ObjectTask<P, ?> task, Failed.Handler<P> handler, boolean isFinal) {
-    requireNonNull(handler, "handler");
     task.checkDefinition(rules);
-    Failed.Handler<P> withRules =
-        (failed, item) -> {
-          task.signature.rules().applyTo(item);
-          handler.handle(failed, item);
-        };
+    Failed.Handler<P> withRules = task.signature.rules().applyTo(handler);
     String kind = addQueueOf(task).addHandler(task, isFinal);
     return configure(worker ->
         new TaskWiring(worker)

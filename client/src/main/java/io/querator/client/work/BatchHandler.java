@@ -1,5 +1,6 @@
 package io.querator.client.work;
 
+import java.io.Serializable;
 import java.util.List;
 
 /// Processes several items of one queue in one call. See [Worker.Builder#batches(int, Duration)].
@@ -21,7 +22,7 @@ import java.util.List;
 /// whose job is cancelled, has a [cancellation][Item#cancellation()]. The thread is interrupted
 /// only when all items of the call have one.
 @FunctionalInterface
-public interface BatchHandler<T> {
+public interface BatchHandler<T> extends Serializable {
   /// @param items at least one item, in the order in which they were leased
   void handle(List<Item<T>> items) throws Exception;
 }

@@ -14,6 +14,7 @@ final class BatchRoute<T> {
   BatchRoute(Payloads.Decoder<T> decoder, BatchHandler<T> handler) {
     this.decoder = decoder;
     this.handler = requireNonNull(handler, "handler");
+    DroppedWork.refuse(handler);
   }
 
   /// Calls the handler with a list and payloads of its own, which it may change.

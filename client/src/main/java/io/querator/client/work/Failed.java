@@ -2,6 +2,7 @@ package io.querator.client.work;
 
 import io.querator.client.message.Checkpoint;
 import io.querator.client.message.FailedJob;
+import java.io.Serializable;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Locale;
@@ -48,7 +49,7 @@ public final class Failed<P> {
 
   /// Runs after a job has failed. It ends as any [io.querator.client.work.Handler] does.
   @FunctionalInterface
-  public interface Handler<P> {
+  public interface Handler<P> extends Serializable {
     /// @param item the handler's own job, which has its own attempts and steps. Its payload is that
     ///   of the failed job, as it was stored
     void handle(Failed<P> failed, Item<byte[]> item) throws Exception;

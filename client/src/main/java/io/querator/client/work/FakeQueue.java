@@ -72,6 +72,7 @@ public final class FakeQueue implements Producer {
 
   /// Runs a handler once, and returns what a worker would do with the item.
   public static <T> Ending runItem(Handler<T> handler, T payload) {
+    DroppedWork.refuse(handler);
     return FakeJobs.attempt(handler, newItem(1).with(payload));
   }
 
@@ -81,6 +82,7 @@ public final class FakeQueue implements Producer {
   ///
   /// @return what a worker would do with each item, in order
   public static <T> List<Ending> runBatch(BatchHandler<T> handler, List<T> payloads) {
+    DroppedWork.refuse(handler);
     return FakeBatches.run(handler, payloads);
   }
 

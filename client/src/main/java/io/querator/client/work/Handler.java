@@ -1,6 +1,7 @@
 package io.querator.client.work;
 
 import io.querator.client.Limits;
+import java.io.Serializable;
 import java.util.List;
 
 /// Processes one item. The way the handler ends determines what happens to the item:
@@ -14,17 +15,20 @@ import java.util.List;
 /// | throws anything else | retried after the queue's `retry_delay` | yes |
 /// | was cancelled | see [Cancellation] | |
 ///
-/// Java drops the value of a lambda here, so wait for every future that the handler starts.
+/// Wait for every future that the handler starts. A lambda or method reference that ends by
+/// dropping a future or a `Stream` is refused when it is registered. The interface is
+/// [Serializable] only for that check.
 ///
 /// A handler must be thread-safe and idempotent, because several threads call it concurrently, and
 /// an item is delivered again if its worker dies.
 @FunctionalInterface
-public interface Handler<T> {
+public interface Handler<T> extends Serializable {
   void handle(Item<T> item) throws Exception;
 
   /// Returns a handler that rejects an item when its attempt number `attempts` fails. Use it for a
   /// kind that should get fewer attempts than its queue allows.
   static <T> Handler<T> withMaxAttempts(int attempts, Handler<T> handler) {
+    DroppedWork.refuse(handler);
     Ranges.check("maxAttempts", attempts, 1, Limits.QUEUE_MAX_ATTEMPTS_MAX);
     return item -> {
       if (item.attempts() > attempts) {
@@ -60,6 +64,7 @@ public interface Handler<T> {
   /// Returns a handler that retries an item only after one of these exceptions, and rejects it
   /// after any other. A [Verdict] and a cancellation keep their meaning.
   static <T> Handler<T> retryingOn(List<Class<? extends Throwable>> types, Handler<T> handler) {
+    DroppedWork.refuse(handler);
     List<Class<? extends Throwable>> retried = List.copyOf(types);
     return item -> {
       try {

@@ -64,7 +64,7 @@ record Handlers(
   }
 
   static <T> Handler<byte[]> decoding(Payloads.Decoder<T> decoder, Handler<T> handler) {
-    requireNonNull(handler, "handler");
+    DroppedWork.refuse(requireNonNull(handler, "handler"));
     return item -> handler.handle(item.with(decode(decoder, item, () -> hasStarted(item))));
   }
 

@@ -2,9 +2,6 @@ package io.querator.client.work;
 
 import static java.util.Objects.requireNonNull;
 
-import java.lang.invoke.MethodType;
-import java.lang.invoke.SerializedLambda;
-import java.lang.reflect.Method;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Future;
@@ -71,7 +68,7 @@ final class StepFutures {
         requireNonNull(
             RETURN_TYPES
                 .get(step.getClass())
-                .updateAndGet(known -> known != null ? known : returnType(step)));
+                .updateAndGet(known -> known != null ? known : DroppedWork.returnType(step)));
     if (ReturnedValues.isLazy(type)) {
       throw attempt.reject(
           "a step cannot start, because it is a reference to a method that returns unfinished work (%s); call the method in a lambda, and finish the work there"
@@ -82,19 +79,5 @@ final class StepFutures {
           "a step cannot start, because it is a reference to a method that returns a future; use onceFuture, or call the method in a lambda");
     }
     return step.call();
-  }
-
-  /// Returns `void` if the method cannot be inspected, as in a module that is not open.
-  private static Class<?> returnType(Item.ActionReference step) {
-    try {
-      Method describe = step.getClass().getDeclaredMethod("writeReplace");
-      return describe.trySetAccessible() && describe.invoke(step) instanceof SerializedLambda target
-          ? MethodType.fromMethodDescriptorString(
-                  target.getImplMethodSignature(), step.getClass().getClassLoader())
-              .returnType()
-          : void.class;
-    } catch (ReflectiveOperationException | TypeNotPresentException unknown) {
-      return void.class;
-    }
   }
 }

@@ -85,15 +85,25 @@ public record TaskRules(boolean namedZones, boolean failureBody, @Nullable JsonV
     }
   }
 
+  /// Returns a failure handler with these options.
+  public <P> Failed.Handler<P> applyTo(Failed.Handler<P> handler) {
+    DroppedWork.refuse(requireNonNull(handler, "handler"));
+    return (failed, item) -> {
+      addTo(item);
+      handler.handle(failed, item);
+    };
+  }
+
   /// Adds these options to those of the worker, for one attempt.
-  public void applyTo(Item<?> item) {
+  private void addTo(Item<?> item) {
     item.attempt().rules = plus(item.attempt().rules);
   }
 
   /// Returns a handler with these options, whose result is checked against its declared type.
   public <P> Handler<P> applyTo(Handler<P> handler, Class<?> result) {
+    DroppedWork.refuse(requireNonNull(handler, "handler"));
     return item -> {
-      applyTo(item);
+      addTo(item);
       Attempt attempt = item.attempt();
       attempt.resultType = result == Void.class || result == void.class ? null : result;
       handler.handle(item);

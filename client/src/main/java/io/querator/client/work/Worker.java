@@ -364,7 +364,7 @@ public final class Worker implements AutoCloseable {
     }
 
     <T> Builder routeFailures(String queue, String kind, Class<T> type, Failed.Handler<T> handler) {
-      requireNonNull(handler, "handler");
+      DroppedWork.refuse(requireNonNull(handler, "handler"));
       return route(
           new Route(own(queue), requireNonNull(kind, "kind")),
           Item::payload,
@@ -518,7 +518,8 @@ public final class Worker implements AutoCloseable {
 
     /// Adds middleware. The middleware that is added first is the outermost.
     public Builder use(Middleware value) {
-      middleware.add(value);
+      DroppedWork.refuse(value);
+middleware.add(value);
       return this;
     }
 

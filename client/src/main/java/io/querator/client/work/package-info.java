@@ -15,7 +15,8 @@
 /// - What a handler throws to choose an outcome: `Verdict`, `GiveBack`, `Reject`, `RetryLater`
 /// - The outcome of an attempt, with its result, follow-ups or parts: `Ending`, `Outputs`, `Parts`,
 ///   `SplitOptions`
-/// - Failures and unfinished work that a handler has returned: `ReturnedValues`
+/// - Failures and unfinished work that a handler has returned or dropped: `ReturnedValues`,
+///   `DroppedWork`
 /// - The texts of errors, and plain data about them: `Throwables`, `Credentials`, `ErrorFacts`,
 ///   `StepFailure`
 /// - The options for storing values and errors: `TaskRules`

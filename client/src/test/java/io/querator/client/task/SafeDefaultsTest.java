@@ -1,5 +1,8 @@
 package io.querator.client.task;
 
+import java.util.concurrent.CompletableFuture;
+import java.util.stream.Stream;
+import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
 import java.io.IOException;
 import io.querator.client.work.Handler;
@@ -109,5 +112,45 @@ final class SafeDefaultsTest extends WorkflowFixture {
     assertThatIllegalArgumentException()
         .isThrownBy(() -> tasks.worker().onFailure(WORKFLOW, (_, _) -> {}))
         .withMessageContainingAll("onFailureFinal", "onFailureResumable");
+  }
+
+  private static CompletableFuture<String> sendAsync(Object anything) {
+    return CompletableFuture.completedFuture(anything.toString());
+  }
+
+  @Test
+  @SuppressWarnings({"FutureReturnValueIgnored", "ReturnValueIgnored", "CheckReturnValue"})
+  void refusesAHandlerThatDropsUnfinishedWork() {
+    for (ThrowingCallable registration :
+        List.<ThrowingCallable>of(
+            () -> plain.handle(Input.class, item -> sendAsync(item)),
+            () -> plain.handle(Input.class, SafeDefaultsTest::sendAsync),
+            () -> plain.handle(Input.class, item -> Stream.of(item).peek(effects::add)),
+            () -> plain.handleBatch(Input.class, items -> sendAsync(items).thenRun(effects::clear)),
+            () -> plain.use((item, _) -> sendAsync(item)),
+            () -> Handler.withMaxAttempts(2, item -> sendAsync(item)),
+            () -> Handler.retryingOn(List.of(), item -> sendAsync(item)),
+            () -> FakeQueue.runItem(item -> sendAsync(item), ""),
+            () -> tasks.worker().handleVoid(WORKFLOW, item -> sendAsync(item)),
+            () -> tasks.worker().onFailureFinal(WORKFLOW, (failed, _) -> sendAsync(failed)))) {
+      assertThatIllegalArgumentException()
+          .isThrownBy(registration)
+          .withMessageContainingAll("SafeDefaultsTest drops unfinished work", "join()");
+    }
+  }
+
+  @Test
+  void acceptsOrdinaryHandlers() {
+    for (Handler<String> handler :
+        List.<Handler<String>>of(
+            _ -> {},
+            effects::add,
+            item -> effects.add(item),
+            item -> sendAsync(item).join(),
+            item -> {
+              var _ = sendAsync(item);
+            })) {
+      assertThat(FakeQueue.runItem(handler, "").kind()).isEqualTo(Ending.Kind.COMPLETED);
+    }
   }
 }
