@@ -35,7 +35,7 @@ final class Attempt {
 
   volatile @Nullable String cancelMessage;
   volatile TaskRules rules = TaskRules.NONE;
-  volatile BooleanSupplier inTransaction = Handlers.NO_TRANSACTION;
+  volatile BooleanSupplier inTransaction = SpringTransactions.IS_ACTIVE;
 
   /// The result type of the task, if it has one.
   volatile @Nullable Class<?> resultType;
@@ -132,11 +132,15 @@ final class Attempt {
   }
 
   /// Returns the outcome for what [#supervise] has thrown.
-Ending endingOf(Throwable thrown) {
-Ending ending = Ending.of(thrown);
-return Optional.ofNullable(workflow).flatMap(used -> used.errors().note()).map(ending::withNote).orElse(ending); }
+  Ending endingOf(Throwable thrown) {
+    Ending ending = Ending.of(thrown);
+    return Optional.ofNullable(workflow)
+        .flatMap(used -> used.errors().note())
+        .map(ending::withNote)
+        .orElse(ending);
+  }
 
-/// Whether a release with a delay also holds the queue's deliveries.
+  /// Whether a release with a delay also holds the queue's deliveries.
   boolean holdsQueue() {
     return holdsQueue;
   }

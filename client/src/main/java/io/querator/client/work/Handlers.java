@@ -22,7 +22,6 @@ record Handlers(
     TaskRules rules,
     BooleanSupplier inTransaction)
     implements Handler<byte[]> {
-  static final BooleanSupplier NO_TRANSACTION = () -> false;
 
   Handlers {
     byRoute = Map.copyOf(byRoute);
@@ -38,8 +37,10 @@ record Handlers(
     return new Handlers(
         Map.of(),
         Map.of(new Route(null, null), only),
-        List.of(), Unreadable.DELAY, TaskRules.NONE,
-        NO_TRANSACTION);
+        List.of(),
+        Unreadable.DELAY,
+        TaskRules.NONE,
+        SpringTransactions.IS_ACTIVE);
   }
 
   /// The items that a handler is for.
@@ -130,7 +131,8 @@ record Handlers(
   }
 
   private Verdict unknownKind(Item<?> item) {
-    Log.unknownKind(item); return new GiveBack(unknownKindDelay);
+    Log.unknownKind(item);
+    return new GiveBack(unknownKindDelay);
   }
 
   boolean has(String queue, String kind) {

@@ -280,7 +280,7 @@ public final class Worker implements AutoCloseable {
     private boolean stopWhenEmpty;
     private boolean failWithoutQueue;
     private boolean linkTraces;
-    private BooleanSupplier inTransaction = Handlers.NO_TRANSACTION;
+    private BooleanSupplier inTransaction = SpringTransactions.IS_ACTIVE;
     private boolean stackTraces = true;
     private boolean logLastFailures = true;
     private @Nullable OpenTelemetry openTelemetry;
@@ -300,8 +300,8 @@ public final class Worker implements AutoCloseable {
     }
 
     /// Sets the handler for every kind that has no handler of its own. Payloads are read as JSON;
-    /// `String` and `Object` also accept plain text. An item with a field that `type` lacks is given
-    /// back, unless `type` has `@JsonIgnoreProperties(ignoreUnknown = true)`.
+    /// `String` and `Object` also accept plain text. An item with a field that `type` lacks is
+    /// given back, unless `type` has `@JsonIgnoreProperties(ignoreUnknown = true)`.
     public <T> Builder handle(Class<T> type, Handler<T> handler) {
       return route(new Route(null, null), Payloads.of(type), handler);
     }
@@ -510,7 +510,7 @@ public final class Worker implements AutoCloseable {
 
     /// Sets a check that runs on the caller's thread before each step and save. If it reports an
     /// open transaction, the job is rejected, because a rollback would undo the work of a stored
-    /// step. With Spring, pass `TransactionSynchronizationManager::isActualTransactionActive`.
+    /// step. By default, it asks Spring, if the program has it.
     public Builder inTransaction(BooleanSupplier check) {
       inTransaction = requireNonNull(check, "check");
       return this;
@@ -519,7 +519,7 @@ public final class Worker implements AutoCloseable {
     /// Adds middleware. The middleware that is added first is the outermost.
     public Builder use(Middleware value) {
       DroppedWork.refuse(value);
-middleware.add(value);
+      middleware.add(value);
       return this;
     }
 

@@ -63,6 +63,7 @@
 /// - One call of a step: `Step`, `StepOptions`, `RunningStep`
 /// - Reads, names and writes checkpoints: `Records`, `Scope`, `JobStore`, `RemoteJobStore`,
 ///   `StepBatcher`
+/// - Notices a step inside a transaction: `SpringTransactions`
 /// - The values of steps: `StoredValues`
 /// - The errors and retries of steps: `StepErrors`, `FailedSteps`, `QueueTimes`
 /// - Reads the checkpoints `querator:failed:N:STEP`: `FailedRecords`, `FailedRecord`

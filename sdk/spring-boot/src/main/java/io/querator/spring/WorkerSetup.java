@@ -10,7 +10,6 @@ import java.util.Optional;
 import java.util.function.Supplier;
 import org.springframework.beans.factory.BeanFactory;
 import org.springframework.context.ConfigurableApplicationContext;
-import org.springframework.transaction.support.TransactionSynchronizationManager;
 import org.springframework.util.function.SingletonSupplier;
 
 /// Begins the application's workers, and wraps the calls of their handlers. Thread-safe.
@@ -38,10 +37,7 @@ final class WorkerSetup {
   TaskWorkerBuilder forSingleJobs() {
     return begin()
         .configure(worker -> {
-          worker
-              .use(threadState)
-              .use(observations)
-              .inTransaction(TransactionSynchronizationManager::isActualTransactionActive);
+          worker.use(threadState).use(observations);
           beans
               .getBeanProvider(WorkerCustomizer.class)
               .orderedStream()

@@ -53,7 +53,6 @@ import org.springframework.orm.jpa.LocalContainerEntityManagerFactoryBean;
 import org.springframework.orm.jpa.SharedEntityManagerCreator;
 import org.springframework.orm.jpa.persistenceunit.PersistenceManagedTypes;
 import org.springframework.orm.jpa.vendor.HibernateJpaVendorAdapter;
-import org.springframework.transaction.support.TransactionSynchronizationManager;
 import org.springframework.transaction.support.TransactionTemplate;
 import org.springframework.web.client.HttpClientErrorException;
 import org.springframework.web.client.RestClient;
@@ -139,12 +138,7 @@ final class JavaLibrariesIT {
   }
 
   private static Worker start(Tasks mode, Task<Purchase, Void> task, Handler<Purchase> handler) {
-    return mode.worker()
-        .handleVoid(task, handler)
-        .configure(worker ->
-            worker.inTransaction(TransactionSynchronizationManager::isActualTransactionActive))
-        .build()
-        .start();
+    return mode.worker().handleVoid(task, handler).build().start();
   }
 
   private static Job<Void> run(Tasks mode, Task<Purchase, Void> task, Handler<Purchase> handler) {
@@ -275,10 +269,6 @@ final class JavaLibrariesIT {
 
     assertThat(job.status().item().getError()).contains("move the transaction into the step");
     assertThat(entities.find(Account.class, 1L).balance).isEqualTo(900);
-    assertThat(Path.of("../../docs/guides/java.md"))
-        .content()
-        .contains(
-            "worker.inTransaction(TransactionSynchronizationManager::isActualTransactionActive)");
   }
 
   @Test
