@@ -12,12 +12,14 @@ import org.springframework.transaction.support.TransactionSynchronizationManager
 /// Enqueues jobs. The class of the payload selects the [OnJob] method. Thread-safe.
 ///
 /// In a transaction, a job is enqueued only if the transaction commits. With the outbox, the job is
-/// part of that commit. Without it, the job is sent afterwards, and is lost if that fails. Outside
-/// a transaction, a call blocks until a node has stored the job, or else the outbox has.
+/// part of that commit. Without it, the job is sent afterwards, and the commit throws
+/// [JobNotSentException] if that fails. Outside a transaction, a call blocks until a node has
+/// stored the job, or else the outbox has.
 public final class Jobs {
   private final Tasks tasks;
   private final JobRegistry registry;
   private final Observations observations;
+  private final Transactions transactions;
   private final @Nullable OutboxWriter outbox;
   private final @Nullable OutboxFallback fallback;
   private final AtomicLong lost = new AtomicLong();
@@ -26,11 +28,13 @@ public final class Jobs {
       Tasks tasks,
       JobRegistry registry,
       Observations observations,
+      Transactions transactions,
       @Nullable OutboxWriter outbox,
       @Nullable OutboxFallback fallback) {
     this.tasks = tasks;
     this.registry = registry;
     this.observations = observations;
+    this.transactions = transactions;
     this.outbox = outbox;
     this.fallback = fallback;
   }
@@ -57,7 +61,7 @@ public final class Jobs {
     boolean active = TransactionSynchronizationManager.isActualTransactionActive();
     boolean synchronizing = TransactionSynchronizationManager.isSynchronizationActive();
     try {
-      if (!active || !synchronizing) {
+      if (!active || !synchronizing || (outbox == null && transactions.hasCommitted())) {
         sendNow(task, payload);
       } else if (outbox != null) {
         outbox.insert(tasks.outboxRow(task, payload), lost);

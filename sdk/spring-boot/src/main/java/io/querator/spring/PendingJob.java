@@ -1,15 +1,19 @@
 package io.querator.spring;
 
+import static java.util.Objects.requireNonNullElse;
+
 import io.querator.client.task.ObjectTask;
 import java.util.HashSet;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import org.springframework.transaction.support.TransactionSynchronization;
+import org.springframework.transaction.support.TransactionSynchronizationManager;
 import org.springframework.util.Assert;
 
 /// A serialized job that is sent when its transaction has committed. Owned by the transaction's
@@ -39,6 +43,32 @@ final class PendingJob implements TransactionSynchronization {
   @Override
   public void savepointRollback(Object savepoint) {
     rolledBack |= !laterSavepoints.contains(savepoint);
+  }
+
+  /// Makes the commit throw if the job is not stored. Spring skips the callbacks after one that
+  /// throws, so this one is registered as late as possible.
+  @Override
+  public void beforeCompletion() {
+    if (!rolledBack) {
+      TransactionSynchronizationManager.registerSynchronization(
+          new TransactionSynchronization() {
+            @Override
+            public void afterCommit() {
+              awaitSent();
+            }
+          });
+    }
+  }
+
+  private void awaitSent() {
+    try {
+      sendOnce().join();
+    } catch (CompletionException e) {
+      throw new JobNotSentException(
+          "the transaction has committed, but a job of the %s may not have been stored; querator.outbox.enabled prevents this"
+              .formatted(task),
+          requireNonNullElse(e.getCause(), e));
+    }
   }
 
   /// Starts sending without waiting, so that the jobs of a transaction share requests.

@@ -18,13 +18,11 @@ import org.springframework.boot.autoconfigure.condition.ConditionalOnMissingBean
 import org.springframework.boot.autoconfigure.condition.ConditionalOnMissingClass;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnProperty;
 import org.springframework.boot.context.properties.EnableConfigurationProperties;
-import org.springframework.boot.context.properties.bind.Binder;
 import org.springframework.boot.health.contributor.Health;
 import org.springframework.boot.health.contributor.HealthIndicator;
 import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Configuration;
-import org.springframework.core.env.Environment;
 import tools.jackson.databind.json.JsonMapper;
 
 /// Creates the client, [Jobs] and the worker. A `QueratorClient` bean of the application replaces
@@ -83,11 +81,8 @@ public final class QueratorAutoConfiguration {
   }
 
   @Bean
-  static Transactions queratorTransactions(Environment environment) {
-    return new Transactions(
-        Binder.get(environment)
-            .bind("querator.outbox.enabled", Boolean.class)
-            .orElseGet(() -> false));
+  static Transactions queratorTransactions() {
+    return new Transactions();
   }
 
   /// The bound property decides, because a condition would take `on` or `yes` for false.
@@ -126,6 +121,7 @@ public final class QueratorAutoConfiguration {
       Tasks queratorTasks,
       JobRegistry registry,
       Observations observations,
+      Transactions transactions,
       Optional<Outbox> outbox,
       ObjectProvider<FakeWorker> fake) {
     // A fake is always available, so each of its errors is a refusal.
@@ -133,6 +129,7 @@ public final class QueratorAutoConfiguration {
         queratorTasks,
         registry,
         observations,
+        transactions,
         outbox.isPresent() ? outbox.get().writer() : null,
         fake.getIfAvailable() == null ? new OutboxFallback(InstantSource.system()) : null);
   }

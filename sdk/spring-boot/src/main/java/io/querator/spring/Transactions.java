@@ -24,7 +24,6 @@ import org.springframework.util.ReflectionUtils;
 /// inside it. It also stays bound after the commit, while listeners run, and a `@Transactional`
 /// method that they call then "joins" a transaction that nobody will commit again.
 final class Transactions implements BeanPostProcessor {
-  private final boolean enabled;
 
   /// The keys are Spring's `ConnectionHolder`s, each of which serves one transaction.
   private final Map<Object, Progress> byConnection =
@@ -32,13 +31,9 @@ final class Transactions implements BeanPostProcessor {
 
   private volatile boolean jta;
 
-  Transactions(boolean enabled) {
-    this.enabled = enabled;
-  }
-
   @Override
   public Object postProcessBeforeInitialization(Object bean, String name) {
-    if (enabled && bean instanceof AbstractPlatformTransactionManager manager) {
+    if (bean instanceof AbstractPlatformTransactionManager manager) {
       if (manager instanceof JtaTransactionManager) {
         jta = true;
       } else if (manager instanceof ResourceTransactionManager) {
@@ -55,6 +50,12 @@ final class Transactions implements BeanPostProcessor {
   /// Whether connections may belong to a transaction although no manager has bound them.
   boolean usesJta() {
     return jta;
+  }
+
+  /// Whether the thread runs a callback of a transaction that has just committed.
+  boolean hasCommitted() {
+    return TransactionSynchronizationManager.getResource(this) instanceof Progress innermost
+        && innermost.hasEnded();
   }
 
   /// Returns null if the connection's transaction was not begun by a bean.

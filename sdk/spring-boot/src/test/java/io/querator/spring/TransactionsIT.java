@@ -251,18 +251,51 @@ final class TransactionsIT {
   }
 
   @Test
-  void countsAJobThatCannotBeSentAfterTheCommit() {
+  void throwsInACallbackWhoseJobCannotBeSent() {
+    assertSends(
+        false,
+        List.of(),
+        context -> {
+          var managed = new TransactionTemplate(context.getBean(PlatformTransactionManager.class));
+          context.getBean(Tasks.class).close();
+
+          assertThatThrownBy(() ->
+                  managed.executeWithoutResult(
+                      _ -> afterCommit(() -> context.getBean(Jobs.class).enqueue(Receipt.of(1)))))
+              .hasMessageContaining("cannot enqueue");
+        });
+  }
+
+  private static void afterCommit(Runnable action) {
+    TransactionSynchronizationManager.registerSynchronization(
+        new TransactionSynchronization() {
+          @Override
+          public void afterCommit() {
+            action.run();
+          }
+        });
+  }
+
+  @Test
+  void throwsAndCountsIfAJobCannotBeSentAfterTheCommit() {
     assertSends(
         false,
         List.of(),
         context -> {
           MeterRegistry meters = new SimpleMeterRegistry();
           context.getBean(MeterBinder.class).bindTo(meters);
+          List<String> callbacks = new ArrayList<>();
 
-          transaction.executeWithoutResult(_ -> {
-            context.getBean(Jobs.class).enqueue(Receipt.of(1));
-            context.getBean(Tasks.class).close();
-          });
+          assertThatThrownBy(() ->
+                  transaction.executeWithoutResult(_ -> {
+                    context.getBean(Jobs.class).enqueue(Receipt.of(1));
+                    afterCommit(() -> callbacks.add("later"));
+                    context.getBean(Tasks.class).close();
+                  }))
+              .isInstanceOf(JobNotSentException.class)
+              .hasMessageContaining("has committed");
+
+          assertThat(callbacks).containsExactly("later");
 
           assertThat(meters.get("querator.jobs.lost").functionCounter().count()).isEqualTo(1);
         });
