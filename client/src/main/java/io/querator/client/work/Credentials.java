@@ -9,7 +9,9 @@ import java.util.stream.Stream;
 
 /// Masks the passwords and tokens that libraries quote in their exceptions. All SDKs pass the cases
 /// in `tests/credentials.json`.
-final class Credentials {
+///
+/// The Spring Boot starter uses this class, which is not part of the API.
+public final class Credentials {
   private static final int EXCEPTIONS_MAX = 100;
 
   /// The first group of each pattern precedes the secret.
@@ -41,7 +43,7 @@ final class Credentials {
   }
 
   /// Returns the exception itself, or a copy with the same stack traces if it quotes a credential.
-  static Throwable mask(Throwable thrown) {
+  public static Throwable mask(Throwable thrown) {
     Set<Throwable> all = Collections.newSetFromMap(new IdentityHashMap<>());
     try {
       Throwable copy = copy(thrown, all);

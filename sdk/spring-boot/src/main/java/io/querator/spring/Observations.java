@@ -5,6 +5,7 @@ import io.micrometer.observation.ObservationRegistry;
 import io.micrometer.observation.transport.ReceiverContext;
 import io.micrometer.observation.transport.SenderContext;
 import io.querator.client.task.ObjectTask;
+import io.querator.client.work.Credentials;
 import io.querator.client.work.Item;
 import io.querator.client.work.Middleware;
 import io.querator.client.work.NewItem;
@@ -65,16 +66,31 @@ final class Observations implements Middleware {
     String kind = kinds.contains(item.kind()) ? item.kind() : "unknown";
     // ThreadState removes this key.
     MDC.put("jobId", item.origin());
-    create("querator.job", context, item.queue(), kind)
-        .highCardinalityKeyValue("job.id", item.origin())
-        .observeChecked(next::proceed);
+    observe(
+        create("querator.job", context, item.queue(), kind)
+            .highCardinalityKeyValue("job.id", item.origin()),
+        next);
   }
 
   /// Observes one call of a batch handler, whose jobs can belong to many traces.
   void aroundBatch(ObjectTask<?, ?> task, int jobs, Next next) throws Exception {
-    create("querator.job", new Observation.Context(), task.queue(), task.kind())
-        .highCardinalityKeyValue("job.count", Integer.toString(jobs))
-        .observeChecked(next::proceed);
+    observe(
+        create("querator.job", new Observation.Context(), task.queue(), task.kind())
+            .highCardinalityKeyValue("job.count", Integer.toString(jobs)),
+        next);
+  }
+
+  /// Like `observeChecked`, which would give spans the passwords that an exception quotes.
+  private static void observe(Observation observation, Next next) throws Exception {
+    observation.start();
+    try (Observation.Scope _ = observation.openScope()) {
+      next.proceed();
+    } catch (Exception | Error e) {
+      observation.error(Credentials.mask(e));
+      throw e;
+    } finally {
+      observation.stop();
+    }
   }
 
   private Observation create(String name, Observation.Context context, String queue, String kind) {
