@@ -37,6 +37,7 @@ final class GatheringProducer implements Producer {
   private final SendBuffer buffer = new SendBuffer();
   private final CompletableFuture<Boolean> ended = new CompletableFuture<>();
   private final Thread sender;
+  private final AtomicBoolean failing = new AtomicBoolean();
   private final AtomicBoolean warnedOfReplace = new AtomicBoolean();
 
   /// @param declaration creates the queue if it is missing, unless this is null
@@ -80,7 +81,16 @@ final class GatheringProducer implements Producer {
 
   @Override
   public CompletableFuture<Produced> produceAsync(NewItem item) {
-    return submit(List.of(item), new CountDownLatch(0)).thenApply(produced -> produced.get(0));
+    CompletableFuture<List<Produced>> answer = submit(List.of(item), new CountDownLatch(0));
+    var _ = answer.whenComplete((_, failure) -> logFirstFailure(failure));
+    return answer.thenApply(produced -> produced.get(0));
+  }
+
+  /// The caller may never look at its future. One line stands for a whole series of failures.
+  private void logFirstFailure(@Nullable Throwable failure) {
+    if (!failing.getAndSet(failure != null) && failure != null) {
+      Log.notStored(queue, failure);
+    }
   }
 
   private CompletableFuture<List<Produced>> submit(List<NewItem> items, CountDownLatch awake) {

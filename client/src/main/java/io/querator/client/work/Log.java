@@ -175,6 +175,14 @@ final class Log {
         "all handlers are stuck; the worker runs nothing until it is restarted: queue=" + queue);
   }
 
+  static void notStored(String queue, Throwable cause) {
+    withCause(
+        Level.WARNING,
+        "an item that was sent without waiting may not be stored; check the future of each such item: queue="
+            + queue,
+        cause);
+  }
+
   static void listenerFailed(String queue, Throwable cause) {
     withCause(Level.WARNING, "listener failed: queue=" + queue, cause);
   }

@@ -1,21 +1,24 @@
 package io.querator.client.task;
 
-import java.util.concurrent.CompletableFuture;
-import java.util.stream.Stream;
-import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
-import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
-import java.io.IOException;
-import io.querator.client.work.Handler;
-import io.querator.client.work.Reject;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
 
+import ch.qos.logback.classic.Level;
 import com.fasterxml.jackson.annotation.JsonIgnoreProperties;
 import io.querator.client.work.Ending;
 import io.querator.client.work.FakeQueue;
+import io.querator.client.work.Handler;
 import io.querator.client.work.NewItem;
+import io.querator.client.work.Producer;
+import io.querator.client.work.Reject;
+import io.querator.client.work.SentryEvents;
 import io.querator.client.work.Worker;
+import java.io.IOException;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.stream.Stream;
+import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -77,7 +80,8 @@ final class SafeDefaultsTest extends WorkflowFixture {
   @ParameterizedTest
   @ValueSource(booleans = {false, true})
   void explainsThatADeadJobHasCaughtAStepsErrorInVain(boolean ownLimit) {
-    Handler<Input> handler = item -> {
+    Handler<Input> handler =
+        item -> {
           try {
             item.once("card", failing("card", new IOException("declined" + "!".repeat(5_000))));
           } catch (IOException e) {
@@ -151,6 +155,18 @@ final class SafeDefaultsTest extends WorkflowFixture {
               var _ = sendAsync(item);
             })) {
       assertThat(FakeQueue.runItem(handler, "").kind()).isEqualTo(Ending.Kind.COMPLETED);
+    }
+  }
+
+  @Test
+  void logsOnceThatItemsWhoseFuturesNobodyReadsAreNotStored() {
+    try (SentryEvents log = new SentryEvents(Level.WARN)) {
+      try (Producer producer = Producer.to(node.client(), "undeclared")) {
+        var _ = producer.produceAsync(NewItem.text("a"));
+        var _ = producer.produceAsync(NewItem.text("b"));
+      }
+
+      assertThat(log.messages()).filteredOn(text -> text.contains("queue=undeclared")).hasSize(1);
     }
   }
 }
