@@ -59,6 +59,9 @@ final class DatabaseRecorder {
         new EventQueues(api).fill();
         new OpenTransfer(api).createQueues();
       }
+      if (release.hasOpenDeadLetter()) {
+        new OpenDeadLetter(api).createQueues();
+      }
       exchanges = EarlierQueues.fill(api);
       if (release.hasFullRaftLog(kind)) {
         // Only time without calls gives the log its idle ticks.
@@ -67,6 +70,9 @@ final class DatabaseRecorder {
       if (release.hasEvents()) {
         new OpenTransfer(api).fill(proxy, database);
         exchanges.removeIf(OpenTransfer::changes);
+      } else if (release.hasOpenDeadLetter()) {
+        new OpenDeadLetter(api).fill(proxy, database);
+        exchanges.removeIf(OpenDeadLetter::changes);
       } else {
         node.stop(PATIENCE);
       }
@@ -74,6 +80,7 @@ final class DatabaseRecorder {
       node.kill();
     }
     assertThat(OpenTransfer.isInBothQueues(database)).isEqualTo(release.hasEvents());
+    assertThat(OpenDeadLetter.isInBothQueues(database)).isEqualTo(release.hasOpenDeadLetter());
     if (release.hasChainsAndConnectors()) {
       database.unblockOutbox();
     }

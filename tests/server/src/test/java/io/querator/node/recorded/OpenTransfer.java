@@ -1,13 +1,10 @@
 package io.querator.node.recorded;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import io.querator.node.contract.ApiClient;
 import io.querator.storage.CutProxy;
-import java.util.Base64;
-import java.util.HexFormat;
 
 /// A follow-up that its target has stored, while its sender still has the row and an open batch, as
 /// after a crash. Only the batch and the target's receipt prevent a second delivery.
@@ -39,12 +36,7 @@ final class OpenTransfer extends QueueCalls {
   }
 
   static boolean isInBothQueues(TextDatabase database) {
-    String hex = HexFormat.of().formatHex(PAYLOAD.getBytes(UTF_8));
-    String base64 = Base64.getEncoder().encodeToString(PAYLOAD.getBytes(UTF_8));
-    return database.lines().stream()
-            .filter(row -> row.contains(hex) || row.contains(base64))
-            .count()
-        == 2;
+    return database.countLinesWith(PAYLOAD) == 2;
   }
 
   /// The second follow-up is sent only after the open batch has been settled.

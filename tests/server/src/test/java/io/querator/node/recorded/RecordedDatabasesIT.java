@@ -108,6 +108,9 @@ final class RecordedDatabasesIT {
             new ConnectorQueues(server.api())::finish,
             new OpenOutboxBatch(server.api(), database)::finish);
       }
+      if (release.hasOpenDeadLetter()) {
+        new OpenDeadLetter(server.api()).finish();
+      }
       if (release.hasJobs()) {
         JobQueues jobs = new JobQueues(server.api());
         jobs.checkStatuses();

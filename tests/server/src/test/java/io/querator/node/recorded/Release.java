@@ -57,6 +57,11 @@ public enum Release {
     return compareTo(V0_8_0) >= 0;
   }
 
+  /// Whether its recording has an [OpenDeadLetter].
+  boolean hasOpenDeadLetter() {
+    return this == V0_2_0;
+  }
+
   /// Whether its recording has a [RecordedRaftLog]. The log does not depend on the kind of
   /// database, so only one kind has it.
   boolean hasFullRaftLog(TextDatabase.Kind kind) {

@@ -1,6 +1,10 @@
 package io.querator.node.recorded;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
+
 import io.querator.storage.TestMysql;
+import java.util.Base64;
+import java.util.HexFormat;
 import java.util.List;
 import java.util.Locale;
 
@@ -50,6 +54,13 @@ public interface TextDatabase {
 
   /// Everything that is in it.
   List<String> lines();
+
+  /// Counts the [#lines] that contain a payload.
+  default long countLinesWith(String payload) {
+    String hex = HexFormat.of().formatHex(payload.getBytes(UTF_8));
+    String base64 = Base64.getEncoder().encodeToString(payload.getBytes(UTF_8));
+    return lines().stream().filter(row -> row.contains(hex) || row.contains(base64)).count();
+  }
 
   /// Fills it while it is empty.
   void fill(List<String> lines);
