@@ -68,7 +68,7 @@ consumer_pids=()
 
 # Calls Querator: call PATH ANSWER <BODY writes the answer into the file ANSWER and prints the HTTP status.
 call() {
-  curl --silent --show-error --max-time 90 --header 'Content-Type: application/json' --header 'Accept: application/json;fields=all' \
+  curl --silent --show-error --max-time 90 --header 'Content-Type: application/json' \
     --data-binary @- --output "$2" --write-out '%{http_code}' "$url$1"
 }
 
@@ -91,7 +91,7 @@ cleanup() {
     kill -9 "$pid" 2>/dev/null || true
   done
   if [[ -n $created && -z $keep ]]; then
-    # With fields=all, only force deletes a queue that has items. Items are left only if the run has failed.
+    # Only force deletes a queue that has items. Items are left only if the run has failed.
     jq -n --arg queue "$queue" --arg drained "$drained" '{queue_name: $queue, force: ($drained == "")}' >"$work/delete"
     call_until_done /v1/queues.delete "$work/answer" "$work/delete" || true
   fi

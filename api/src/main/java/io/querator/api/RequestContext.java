@@ -30,7 +30,6 @@ public final class RequestContext {
   private final Caller caller;
   private final Instant arrival;
   private Duration timeLimit;
-  private boolean optedIn = true;
   private @Nullable String idempotencyKey;
   private String spanParent = "";
   private String itemTrace = "";
@@ -87,12 +86,6 @@ public final class RequestContext {
   public RequestContext withTrace(String spanParent, String itemTrace) {
     this.spanParent = spanParent;
     this.itemTrace = itemTrace;
-    return this;
-  }
-
-  /// See [#optedIn].
-  public RequestContext withOptedIn(boolean optedIn) {
-    this.optedIn = optedIn;
     return this;
   }
 
@@ -225,11 +218,6 @@ public final class RequestContext {
   /// How much time the call has left.
   public CallTime time() {
     return requireNonNull(time, "the call has not begun");
-  }
-
-  /// Whether the client sent `fields=all`, which makes `queues.delete` need `force`.
-  public boolean optedIn() {
-    return optedIn;
   }
 
   /// How many elements the lists of the request had. This can be more than the message holds,

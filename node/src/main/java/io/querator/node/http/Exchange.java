@@ -243,8 +243,6 @@ public final class Exchange implements RequestHeaders, AutoCloseable {
     String spanParent = headerOrEmpty(TRACE_PARENT);
     return RequestContext.of(caller, arrival)
         .withMemory(memory.call())
-        .withOptedIn(
-            Objects.requireNonNullElse(list(HeaderNames.ACCEPT), "").contains("fields=all"))
         .withIdempotencyKey(header(IDEMPOTENCY_KEY))
         .withTrace(
             spanParent, caller.forwarded() == null ? spanParent : headerOrEmpty(FORWARDED_TRACE))

@@ -178,6 +178,6 @@ class DeadItemsTest {
 
   private Answer post(String call, String queue, String fields) {
     String body = "{'queue_name':'" + queue + "'" + fields + "}";
-    return node.postWith("/v1/" + call, body, "Accept", "application/json;fields=all");
+    return node.postWith("/v1/" + call, body, "Accept", "application/json");
   }
 }
