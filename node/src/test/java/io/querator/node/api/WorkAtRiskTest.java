@@ -53,8 +53,7 @@ class WorkAtRiskTest {
           new MemoryCatalogue());
 
   private JsonNode post(String call, String json) {
-    TestNode.Answer answer =
-        node.postWith("/v1/" + call, json, "Accept", "application/json");
+    TestNode.Answer answer = node.postWith("/v1/" + call, json, "Accept", "application/json");
     assertThat(answer.status()).as("%s", answer.body()).isEqualTo(200);
     return answer.body();
   }
