@@ -41,7 +41,6 @@ final class PermissionActions {
           }
           return withStatements(stored, policy, statements);
         });
-    QueueActions.warnOfProtections(queue.name(), Map.of(QueueAttribute.POLICY, added.toString()));
   }
 
   static void remove(Session session, Parameters parameters) {

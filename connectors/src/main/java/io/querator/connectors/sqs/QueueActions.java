@@ -17,12 +17,9 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /// The actions that create, describe, change and delete a queue.
 final class QueueActions {
-  private static final Logger log = LoggerFactory.getLogger(QueueActions.class);
 
   private static final String WAITING = "ApproximateNumberOfMessages";
   private static final String LEASED = "ApproximateNumberOfMessagesNotVisible";
@@ -32,14 +29,6 @@ final class QueueActions {
   private static final String MODIFIED = "LastModifiedTimestamp";
   private static final Set<String> READ_ONLY =
       Set.of("All", WAITING, LEASED, DELAYED, ARN, CREATED, MODIFIED);
-
-  /// Attributes that a user may expect to protect messages, but that have no effect.
-  private static final Set<QueueAttribute> PROTECTIONS =
-      Set.of(
-          QueueAttribute.POLICY,
-          QueueAttribute.REDRIVE_ALLOW_POLICY,
-          QueueAttribute.KMS_MASTER_KEY_ID,
-          QueueAttribute.MANAGED_SSE_ENABLED);
 
   private QueueActions() {}
 
@@ -75,6 +64,7 @@ final class QueueActions {
       String name,
       Map<QueueAttribute, String> attributes,
       Map<String, String> tags) {
+    attributes.forEach(QueueAttribute::checkPromisesNothing);
     QueueInfo.Builder info =
         QueueChanges.create(name, attributes).setTags(StringMap.newBuilder().putAllEntries(tags));
     ApiKey key = session.caller().rights().key();
@@ -90,7 +80,6 @@ final class QueueActions {
       checkTargetFound(e, attributes);
       throw e;
     }
-    warnOfProtections(name, attributes);
     return true;
   }
 
@@ -107,7 +96,9 @@ final class QueueActions {
       SqsQueue queue, Map<QueueAttribute, String> attributes, Addresses addresses) {
     attributes.forEach((attribute, value) -> {
       boolean ignored = !attribute.hasEffect() && !queue.settings().containsKey(attribute.text());
-      if (!ignored && !attribute.isSame(value, queue.attribute(attribute, addresses))) {
+      if (ignored) {
+        attribute.checkPromisesNothing(value);
+      } else if (!attribute.isSame(value, queue.attribute(attribute, addresses))) {
         throw SqsError.QUEUE_ALREADY_EXISTS.because(
             "A queue already exists with the same name and a different value for attribute "
                 + attribute.text());
@@ -122,17 +113,6 @@ final class QueueActions {
     if (policy.isPresent() && NativeErrors.is(refusal, RefusalCode.NO_DEAD_QUEUE)) {
       throw policy.get().missingTarget();
     }
-  }
-
-  static void warnOfProtections(String queue, Map<QueueAttribute, String> attributes) {
-    attributes.forEach((attribute, value) -> {
-      if (PROTECTIONS.contains(attribute) && !value.equals(attribute.byDefault())) {
-        log.atWarn()
-            .addKeyValue("queue", queue)
-            .addKeyValue("attribute", attribute.text())
-            .log("this SQS attribute is stored, but neither restricts access nor encrypts");
-      }
-    });
   }
 
   static ObjectNode url(Session session, Parameters parameters) {
@@ -177,13 +157,18 @@ final class QueueActions {
     if (attributes.isEmpty()) {
       throw SqsException.missing("Attributes");
     }
+    attributes.forEach((attribute, value) -> {
+      // Tools repeat the stored values whenever they run.
+      if (!attribute.isSame(value, attribute.in(queue.settings()))) {
+        attribute.checkPromisesNothing(value);
+      }
+    });
     try {
       session.update(queue.name(), stored -> QueueChanges.update(stored, attributes));
     } catch (ReplyException e) {
       checkTargetFound(e, attributes);
       throw e;
     }
-    warnOfProtections(queue.name(), attributes);
   }
 
   static void purge(Session session, Parameters parameters) {

@@ -114,6 +114,33 @@ enum QueueAttribute {
     };
   }
 
+  /// Refuses a new value that asks for a protection, which a client would wrongly rely on.
+  void checkPromisesNothing(String value) {
+    String encryption = "Querator does not encrypt messages; encrypt the database's disks instead.";
+    String policies = "Querator does not enforce policies; restrict access with API keys instead.";
+    String reason =
+        switch (this) {
+          case KMS_MASTER_KEY_ID, MANAGED_SSE_ENABLED -> value.equals(byDefault) ? "" : encryption;
+          case POLICY -> has(value, "Effect", "Deny") ? policies : "";
+          case REDRIVE_ALLOW_POLICY ->
+              has(value, "redrivePermission", "denyAll")
+                      || has(value, "redrivePermission", "byQueue")
+                  ? policies
+                  : "";
+          default -> "";
+        };
+    if (!reason.isEmpty()) {
+      throw SqsError.INVALID_ATTRIBUTE_VALUE.because(
+          "Invalid value for the parameter " + text + ". Reason: " + reason);
+    }
+  }
+
+  private static boolean has(String policy, String field, String value) {
+    return Json.readObject(policy).stream()
+        .flatMap(object -> object.findValuesAsText(field).stream())
+        .anyMatch(value::equalsIgnoreCase);
+  }
+
   boolean isFifoOnly() {
     return this == FIFO_QUEUE
         || this == CONTENT_BASED_DEDUPLICATION

@@ -22,6 +22,8 @@ import java.util.concurrent.CompletableFuture;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /// Creating, listing, changing and deleting queues through SQS.
 @ExtendWith(SharedServer.class)
@@ -217,10 +219,8 @@ class SqsQueuesIT extends BothProtocols {
     Map<String, Object> kept =
         map(
             "Policy", largest,
-            "RedriveAllowPolicy", "{ \"redrivePermission\": \"denyAll\" }",
-            "KmsMasterKeyId", "alias/aws/sqs",
-            "KmsDataKeyReusePeriodSeconds", "600",
-            "SqsManagedSseEnabled", "true");
+            "RedriveAllowPolicy", "{ \"redrivePermission\": \"allowAll\" }",
+            "KmsDataKeyReusePeriodSeconds", "600");
     String[] names = kept.keySet().toArray(String[]::new);
     SqsTestQueue queue = queue();
 
@@ -230,8 +230,30 @@ class SqsQueuesIT extends BothProtocols {
     for (String bad : List.of(largest + " ", "{", "[]", "{} {}")) {
       assertThat(queue.refusedSet("Policy", bad)).isEqualTo(invalidValue("Policy"));
     }
-    queue.set(names[0], "", names[1], "", names[2], "", names[3], "300", names[4], "FALSE");
-    assertThat(queue.attributes(names)).isEqualTo(Map.of("SqsManagedSseEnabled", "false"));
+    queue.set(names[0], "", names[1], "", names[2], "300");
+    assertThat(queue.attributes(names)).isEmpty();
+  }
+
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = '|',
+      value = {
+        "KmsMasterKeyId|alias/aws/sqs|does not encrypt",
+        "SqsManagedSseEnabled|true|does not encrypt",
+        "Policy|{\"Statement\":[{\"Effect\":\"Allow\"},{\"Effect\":\"Deny\"}]}|API keys",
+        "Policy|{\"Statement\":{\"Effect\":\"Deny\"}}|API keys",
+        "RedriveAllowPolicy|{\"redrivePermission\":\"denyAll\"}|API keys"
+      })
+  void refusesAProtectionThatWouldHaveNoEffect(String name, String value, String reason) {
+    SqsTestQueue queue = queue();
+
+    assertThat(queue.refusedSet(name, value).toString()).contains(name, reason);
+    for (String queueName : List.of(queue.name(), queue.name() + "-new")) {
+      assertThat(
+              sqs.refused("CreateQueue", "QueueName", queueName, "Attributes", map(name, value))
+                  .toString())
+          .contains(name, reason);
+    }
   }
 
   @Test
@@ -483,17 +505,11 @@ class SqsQueuesIT extends BothProtocols {
       "QueueName",
       queue.name(),
       "Attributes",
-      map(
-          "SqsManagedSseEnabled",
-          "true",
-          "FifoThroughputLimit",
-          "perMessageGroupId",
-          "Policy",
-          "{}")
+      map("FifoThroughputLimit", "perMessageGroupId", "Policy", "{}")
     };
 
     assertThat(sqs.ok("CreateQueue", again).path("QueueUrl").asText()).isEqualTo(url(queue.name()));
-    queue.set("SqsManagedSseEnabled", "false");
+    queue.set("FifoThroughputLimit", "perQueue");
     assertThat(sqs.refused("CreateQueue", again).code()).isEqualTo("QueueAlreadyExists");
   }
 
