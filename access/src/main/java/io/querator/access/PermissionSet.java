@@ -45,6 +45,9 @@ public final class PermissionSet {
     if (some.contains(Permission.QUEUE_CLEAR)) {
       some.add(Permission.QUEUE_CANCEL);
     }
+    if (some.contains(Permission.QUEUE_STATS)) {
+      some.add(Permission.QUEUE_BACKLOG);
+    }
     return new PermissionSet(List.copyOf(texts), some, texts.contains(EVERYTHING));
   }
 

@@ -89,8 +89,8 @@ class RightsTest {
     assertThat(rights.grants())
         .isEqualTo(
             Map.of(
-                "*", PermissionSet.of(List.of("queue.stats")),
-                "shop", PermissionSet.of(List.of("queue.produce", "queue.stats"))));
+                "*", PermissionSet.of(List.of("queue.stats", "queue.backlog")),
+                "shop", PermissionSet.of(List.of("queue.produce", "queue.stats", "queue.backlog"))));
   }
 
   @Test

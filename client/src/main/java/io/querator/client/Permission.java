@@ -42,7 +42,9 @@ public enum Permission {
   CLUSTER_UPDATE("cluster.update"),
   /// [#QUEUE_CLEAR] includes this permission.
   QUEUE_CANCEL("queue.cancel"),
-  QUEUE_SIGNAL("queue.signal");
+  QUEUE_SIGNAL("queue.signal"),
+  /// [#QUEUE_STATS] includes this permission.
+  QUEUE_BACKLOG("queue.backlog");
 
   private static final Map<String, Permission> BY_TEXT =
       Arrays.stream(values())

@@ -44,7 +44,7 @@ public record BacklogPage(Supplier<@Nullable NodeService> service, Authenticator
       throw Refusals.starting();
     }
     String name = decoded(request.path().substring(PATH.length()));
-    CallAccess access = authenticator.accessToPage(request, Permission.QUEUE_STATS);
+    CallAccess access = authenticator.accessToPage(request, Permission.QUEUE_BACKLOG);
     ServedQueue queue = new QueueLookup(serving).find(name, access);
     QueueStats stats = serving.stats().of(queue);
     List<Integer> incomplete = incomplete(queue, stats);

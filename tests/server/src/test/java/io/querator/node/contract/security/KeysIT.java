@@ -261,7 +261,14 @@ class KeysIT {
           Map.of(
               "/cluster", "system.health",
               "/metrics", "system.metrics",
-              "/v1/backlog/nothing", "queue.stats");
+              "/v1/backlog/nothing", "queue.backlog");
+      assertThat(
+              api.get(
+                      "/v1/backlog/nothing",
+                      "Authorization",
+                      "Bearer " + keyFor(server, "queue.stats"))
+                  .status())
+          .isNotEqualTo(403);
       for (String page : pages.keySet()) {
         for (String permission : pages.values()) {
           assertThat(
@@ -282,8 +289,8 @@ class KeysIT {
           .contains(
               "access_refusals_total{enforced=\"true\",reason=\"permission\"} 9.0",
               "access_refusals_total{enforced=\"true\",reason=\"format\"} 3.0",
-              "access_revision 10.0",
-              "access_records 9.0")
+              "access_revision 11.0",
+              "access_records 10.0")
           .doesNotContain(ADMIN);
     }
   }
