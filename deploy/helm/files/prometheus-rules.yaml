@@ -100,7 +100,7 @@ groups:
         expr: max by (job, namespace, setting) (queue_storage_unsafe_settings{job="querator"}) > 0
         labels: {severity: critical}
         annotations:
-          summary: A database's setting {{ $labels.setting }} was changed, so a crash can lose items or writes can fail.
+          summary: A database's setting {{ $labels.setting }} was changed to an unsafe value.
           description: Run querator doctor, which names the storage and the safe value.
       - alert: QueratorSnapshotHeld
         expr: max by (job, namespace, storage) (queue_storage_snapshot_seconds{job="querator"}) > 900

@@ -90,7 +90,8 @@ class RightsTest {
         .isEqualTo(
             Map.of(
                 "*", PermissionSet.of(List.of("queue.stats", "queue.backlog")),
-                "shop", PermissionSet.of(List.of("queue.produce", "queue.stats", "queue.backlog"))));
+                "shop",
+                    PermissionSet.of(List.of("queue.produce", "queue.stats", "queue.backlog"))));
   }
 
   @Test

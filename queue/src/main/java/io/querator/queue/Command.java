@@ -50,4 +50,13 @@ public sealed interface Command<R>
         || this instanceof AddCommand.AtAffinityKey<?>(_, AddCommand.Produce _)
         || this instanceof ControlCommand.Schedules<?>(CronRequest.RunNow _);
   }
+
+  /// Whether the command brings items whose sender forgets them once the command is acknowledged.
+  default boolean bringsItems() {
+    return produces()
+        || this instanceof AddCommand.Import
+        || this instanceof AddCommand.AtAffinityKey<?>(_, var brought) && brought.bringsItems()
+        || this instanceof TransferCommand.Accept
+        || this instanceof TransferCommand.AcceptOutbox;
+  }
 }

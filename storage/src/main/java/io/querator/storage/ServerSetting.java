@@ -49,6 +49,12 @@ public enum ServerSetting {
     return name().toLowerCase(Locale.ROOT);
   }
 
+  /// Whether an unsafe value keeps a node from starting, and a running node from taking items. Some
+  /// file systems and providers make the protection against torn pages unnecessary.
+  public boolean isRequired() {
+    return this != FULL_PAGE_WRITES && this != INNODB_DOUBLEWRITE;
+  }
+
   /// Returns the message with which a start refuses an unsafe `value`.
   public String refusal(String value) {
     return cause(value) + "; " + remedy.replace("%s", value);
@@ -59,7 +65,10 @@ public enum ServerSetting {
     String advice = remedy.replace("%s", value);
     return new SetupRisk(
         "unsafe_setting",
-        "On the database server, " + cause(value) + ".",
+        "On the database server, "
+            + cause(value)
+            + "."
+            + (isRequired() ? " The storage takes no new items." : ""),
         Character.toUpperCase(advice.charAt(0)) + advice.substring(1) + ".",
         Duration.ZERO,
         this);

@@ -3,8 +3,8 @@ package io.querator.storage;
 import java.time.Duration;
 import org.jspecify.annotations.Nullable;
 
-/// A setting or state of the database that does not stop the storage now, but will do harm later,
-/// for example in a crash, a backup or a switchover.
+/// A setting or state of the database that will do harm later, for example in a crash, a backup or
+/// a switchover.
 ///
 /// @param kind the kind of the finding that `querator doctor` shows
 /// @param age how long the state has lasted, or zero if that is not known
@@ -16,5 +16,10 @@ public record SetupRisk(
 
   public SetupRisk(String kind, String cause, String remedy) {
     this(kind, cause, remedy, Duration.ZERO, null);
+  }
+
+  /// Whether the storage must take no new items while this risk lasts.
+  public boolean forbidsNewItems() {
+    return unsafeSetting != null && unsafeSetting.isRequired();
   }
 }

@@ -1,5 +1,6 @@
 package io.querator.queue.loop;
 
+import io.querator.queue.Command;
 import io.querator.queue.CommitListener;
 import io.querator.queue.CommitTimes;
 import io.querator.queue.CommitWatch;
@@ -28,6 +29,7 @@ import io.querator.storage.Micros;
 import io.querator.storage.OpenResult.Opened;
 import io.querator.storage.PartitionKey;
 import io.querator.storage.PartitionStore;
+import io.querator.storage.SetupRisk;
 import io.querator.storage.StorageException;
 import io.querator.storage.TurnToken;
 import io.querator.storage.state.LowWater;
@@ -37,6 +39,7 @@ import java.util.List;
 import java.util.OptionalLong;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Consumer;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -290,7 +293,7 @@ public final class PartitionLoop {
       return;
     }
     continues = false;
-    execute(messages, withoutPaused(commands), 1);
+    execute(messages, withoutForbidden(commands), 1);
     mailUnreadSince = unfinished.isEmpty() ? Long.MAX_VALUE : began;
     while (!unfinished.isEmpty()) {
       continueUnfinished();
@@ -307,14 +310,23 @@ public final class PartitionLoop {
     }
   }
 
-  /// Rejects the items of producers if the queue is paused for them, and returns the other
-  /// commands. The pause may have begun after their requests were admitted.
-  private List<Submission<?>> withoutPaused(List<Submission<?>> commands) {
-    if (!state.settings.producePaused()) {
-      return commands;
+  /// Rejects new items while the queue is paused for producers or its database could lose them, and
+  /// returns the other commands. A pause may have begun after their requests were admitted.
+  private List<Submission<?>> withoutForbidden(List<Submission<?>> commands) {
+    List<Submission<?>> allowed = commands;
+    if (state.settings.producePaused()) {
+      allowed = refuseIf(allowed, Command::produces, Reason.PAUSED);
     }
-    refuse(commands.stream().filter(one -> one.command.produces()).toList(), Reason.PAUSED);
-    return commands.stream().filter(one -> !one.command.produces()).toList();
+    if (store.setupRisks().stream().anyMatch(SetupRisk::forbidsNewItems)) {
+      allowed = refuseIf(allowed, Command::bringsItems, Reason.FAILING);
+    }
+    return allowed;
+  }
+
+  private List<Submission<?>> refuseIf(
+      List<Submission<?>> commands, Predicate<Command<?>> forbidden, Reason reason) {
+    refuse(commands.stream().filter(one -> forbidden.test(one.command)).toList(), reason);
+    return commands.stream().filter(one -> !forbidden.test(one.command)).toList();
   }
 
   private void continueUnfinished() {

@@ -54,7 +54,8 @@ public final class MysqlPartitionStore extends SqlPartitionStore {
         RiskWatch.start(
             settings.name(),
             connections.control(),
-            tables.inOtherEngines().addedTo(new MysqlProbe(variables.keySet()), settings.name()));
+            tables.inOtherEngines().addedTo(new MysqlProbe(variables.keySet()), settings.name()),
+            /* durableWithoutFsync= */ false);
   }
 
   /// Connects, checks the server, and migrates the schema.

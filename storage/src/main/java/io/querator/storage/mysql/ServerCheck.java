@@ -148,10 +148,9 @@ record ServerCheck(String storage) {
     return number >= (mariadb ? mariadbOldest : mysqlOldest);
   }
 
-  /// Some file systems make the doublewrite buffer unnecessary, so a start only warns about it.
   private static Optional<String> settingProblem(Map<String, String> server) {
     return unsafe(server).entrySet().stream()
-        .filter(setting -> setting.getKey() != ServerSetting.INNODB_DOUBLEWRITE)
+        .filter(setting -> setting.getKey().isRequired())
         .map(setting -> setting.getKey().refusal(setting.getValue()))
         .findFirst();
   }

@@ -59,7 +59,8 @@ public final class PostgresPartitionStore extends SqlPartitionStore {
         RiskWatch.start(
             settings.name(),
             control,
-            tables.unlogged().addedTo(new PostgresProbe(tables.schema()), settings.name()));
+            tables.unlogged().addedTo(new PostgresProbe(tables.schema()), settings.name()),
+            settings.durableWithoutFsync());
   }
 
   /// Connects, checks the server, and migrates the schema.

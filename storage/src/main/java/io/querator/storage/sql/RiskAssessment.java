@@ -31,15 +31,23 @@ final class RiskAssessment {
       EnumSet.of(
           ServerSetting.FSYNC, ServerSetting.FULL_PAGE_WRITES, ServerSetting.INNODB_DOUBLEWRITE);
 
+  private final boolean durableWithoutFsync;
+
   private @Nullable String holderId;
   private long holderSinceNanos;
+
+  /// @param durableWithoutFsync whether the operator has declared that `fsync` is unnecessary
+  RiskAssessment(boolean durableWithoutFsync) {
+    this.durableWithoutFsync = durableWithoutFsync;
+  }
 
   List<SetupRisk> risks(Reading reading, long nowNanos) {
     accepted.retainAll(reading.unsafe().keySet());
     List<SetupRisk> risks = new ArrayList<>();
     new TreeMap<>(reading.unsafe())
         .forEach((setting, value) -> {
-          if (!accepted.contains(setting)) {
+          if (!accepted.contains(setting)
+              && !(setting == ServerSetting.FSYNC && durableWithoutFsync)) {
             risks.add(setting.risk(value));
           }
         });

@@ -12,8 +12,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import org.slf4j.event.Level;
 
-/// Runs a [ServerProbe] at most every five seconds, and keeps the risks that it has found. It only
-/// reports them: neither a risk nor a slow or failed probe affects the storage. Thread-safe.
+/// Runs a [ServerProbe] at most every five seconds, and keeps the risks that it has found. A slow
+/// or failed probe does not affect the storage. Thread-safe.
 public final class RiskWatch {
   private static final Logger log = LoggerFactory.getLogger(RiskWatch.class);
   private static final long INTERVAL_NANOS = TimeUnit.SECONDS.toNanos(5);
@@ -25,20 +25,25 @@ public final class RiskWatch {
   private volatile List<SetupRisk> risks = List.of();
 
   // Guarded by checking
-  private final RiskAssessment assessment = new RiskAssessment();
+  private final RiskAssessment assessment;
   private long checkedAtNanos;
   private boolean privileged = true;
   private boolean failing;
 
-  private RiskWatch(String storage, ConnectionPool pool, ServerProbe probe) {
+  private RiskWatch(
+      String storage, ConnectionPool pool, ServerProbe probe, RiskAssessment assessment) {
+    this.assessment = assessment;
     this.storage = storage;
     this.pool = pool;
     this.probe = probe;
   }
 
   /// Takes the first reading, which shows the settings that the start has accepted.
-  public static RiskWatch start(String storage, ConnectionPool pool, ServerProbe probe) {
-    RiskWatch watch = new RiskWatch(storage, pool, probe);
+  ///
+  /// @param durableWithoutFsync whether the operator has declared that `fsync` is unnecessary
+  public static RiskWatch start(
+      String storage, ConnectionPool pool, ServerProbe probe, boolean durableWithoutFsync) {
+    RiskWatch watch = new RiskWatch(storage, pool, probe, new RiskAssessment(durableWithoutFsync));
     watch.check();
     return watch;
   }

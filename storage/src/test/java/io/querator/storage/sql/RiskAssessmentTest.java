@@ -15,7 +15,7 @@ import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
 
 final class RiskAssessmentTest {
-  private final RiskAssessment assessment = new RiskAssessment();
+  private final RiskAssessment assessment = new RiskAssessment(false);
 
   private List<SetupRisk> unsafe(Map<ServerSetting, String> settings) {
     return assessment.risks(new Reading(settings, null), 0);
@@ -39,6 +39,18 @@ final class RiskAssessmentTest {
     assertThat(unsafe(Map.of())).isEmpty();
     assertThat(unsafe(Map.of(FULL_PAGE_WRITES, "off")))
         .containsExactly(FULL_PAGE_WRITES.risk("off"));
+  }
+
+  @Test
+  void forbidsNewItemsForWhatAStartRefusesUnlessTheOperatorAcceptsIt() {
+    RiskAssessment declared = new RiskAssessment(true);
+    unsafe(Map.of());
+    declared.risks(new Reading(Map.of(), null), 0);
+
+    assertThat(unsafe(Map.of(FSYNC, "off", FULL_PAGE_WRITES, "off")))
+        .filteredOn(SetupRisk::forbidsNewItems)
+        .containsExactly(FSYNC.risk("off"));
+    assertThat(declared.risks(new Reading(Map.of(FSYNC, "off"), null), 0)).isEmpty();
   }
 
   @Test

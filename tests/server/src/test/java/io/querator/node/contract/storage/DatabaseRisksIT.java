@@ -26,15 +26,15 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
-/// What a running node reports when the database's owner changes a setting or holds a snapshot.
+/// What a running node does when the database's owner changes a setting or holds a snapshot.
 final class DatabaseRisksIT {
   /// The embedded server does not let anybody change this setting.
   @Test
-  void reportsThatFsyncWasTurnedOff() throws Throwable {
+  void takesNoItemsWhileFsyncIsOff() throws Throwable {
     try (ReplicatedPostgres postgres = ReplicatedPostgres.start(Replication.ASYNCHRONOUS);
         TestServer server = nodeOn(postgres);
         Connection admin = postgres.connect()) {
-      checkReports(
+      checkRefuses(
           server,
           "fsync",
           () -> execute(admin, "ALTER SYSTEM SET fsync = off", "SELECT pg_reload_conf()"),
@@ -51,14 +51,14 @@ final class DatabaseRisksIT {
   @ParameterizedTest
   @EnumSource
   @Tag("long")
-  void reportsThatTheLogIsNotFlushed(TestMysql.Kind kind) throws Throwable {
+  void takesNoItemsWhileTheLogIsNotFlushed(TestMysql.Kind kind) throws Throwable {
     try (TestMysqlServer mysql = TestMysql.ownServer(kind);
         Connection admin = mysql.database().connect()) {
       execute(admin, PageCommands.blocks("mysql.md", "Prepare the database", "sql").getFirst());
       String url = mysql.database().named("querator").url();
       try (TestServer server =
           TestServer.onStorages(TestServer.storage(0, url, "querator", "change-me"))) {
-        checkReports(
+        checkRefuses(
             server,
             "innodb_flush_log_at_trx_commit",
             () -> execute(admin, "SET GLOBAL innodb_flush_log_at_trx_commit = 2"),
@@ -67,11 +67,12 @@ final class DatabaseRisksIT {
     }
   }
 
-  private static void checkReports(
+  private static void checkRefuses(
       TestServer server, String setting, ThrowingRunnable change, ThrowingRunnable undo)
       throws Throwable {
     TestQueue queue = server.queue();
     String metric = "queue_storage_unsafe_settings{setting=\"" + setting + "\"} ";
+    queue.produce("before");
 
     change.run();
 
@@ -83,7 +84,9 @@ final class DatabaseRisksIT {
     assertThat(server.api().get("/health").text()).contains("\"status\":\"warn\"", setting);
     assertThat(server.api().get("/metrics").text()).contains(metric + "1");
     assertThat(server.api().get("/health/ready").status()).isEqualTo(200);
-    queue.produce("still served");
+    String produce = "{'queue_name':'%s','request_timeout':'1s','items':[{'utf8':'unsafe'}]}";
+    assertThat(server.api().json("/v1/queue.produce", produce.formatted(queue.name())).status())
+        .isEqualTo(454);
     queue.complete(queue.lease(1));
 
     undo.run();
@@ -91,6 +94,8 @@ final class DatabaseRisksIT {
     await().until(() -> !DoctorRun.of(server).text().contains(setting));
     assertThat(server.api().get("/health").text()).contains("\"status\":\"pass\"");
     assertThat(server.api().get("/metrics").text()).contains(metric + "0");
+    queue.produce("after");
+    assertThat(TestQueue.payloads(queue.items())).containsExactly("after");
   }
 
   @Test
