@@ -1363,6 +1363,8 @@ calls:
       - 400 tenant is invalid; cannot be greater than '500' characters
       - 400 group is invalid; cannot contain a NUL character
       - 400 group is invalid; cannot be greater than '500' characters
+      - 400 ancestor_tenant is invalid; cannot contain a NUL character
+      - 400 ancestor_tenant is invalid; cannot be greater than '500' characters
       - 400 texts is invalid; at most 10 texts of 256 bytes each
       - '400 older_than is invalid; <go text> - expected format: 30s, 5m or 24h'
       - 400 older_than is invalid; cannot be negative

@@ -904,6 +904,7 @@ export interface StorageItemsSearchRequest {
   paged?: boolean;
   schedule?: string;
   preview?: boolean;
+  ancestor_tenant?: string;
 }
 
 export interface StorageItemsSearchResponse {
@@ -925,6 +926,7 @@ export interface FoundItem {
   status?: string;
   all_part_queues?: string[];
   payload_start?: string;
+  ancestor_tenant?: string;
 }
 
 export interface StorageItem {

@@ -2784,6 +2784,8 @@ paths:
         - 400 tenant is invalid; cannot be greater than '500' characters
         - 400 group is invalid; cannot contain a NUL character
         - 400 group is invalid; cannot be greater than '500' characters
+        - 400 ancestor_tenant is invalid; cannot contain a NUL character
+        - 400 ancestor_tenant is invalid; cannot be greater than '500' characters
         - 400 texts is invalid; at most 10 texts of 256 bytes each
         - '400 older_than is invalid; <go text> - expected format: 30s, 5m or 24h'
         - 400 older_than is invalid; cannot be negative
@@ -9043,6 +9045,13 @@ components:
           x-protobuf-name: preview
           x-protobuf-number: 541
           x-protobuf-type: bool
+        ancestor_tenant:
+          description: Only the follow-ups, parts, copies and failure handlers' jobs that have no tenant, and whose nearest ancestor with a tenant has this one. With `paged`, kept items are found through an index.
+          type: string
+          maxLength: 500
+          x-protobuf-name: ancestorTenant
+          x-protobuf-number: 820
+          x-protobuf-type: string
     StorageItemsSearchResponse:
       x-go-name: StorageItemsSearchResponseBody
       type: object
@@ -9145,6 +9154,12 @@ components:
           type: string
           x-protobuf-name: payloadStart
           x-protobuf-number: 540
+          x-protobuf-type: string
+        ancestor_tenant:
+          description: For an item without a tenant, the tenant of its nearest ancestor that has one. It has no effect on delivery.
+          type: string
+          x-protobuf-name: ancestorTenant
+          x-protobuf-number: 820
           x-protobuf-type: string
     StorageItem:
       description: An item as it is stored. Lists leave out `updated_at` and `dead_deadline`. Only scheduled.list returns `enqueue_at`.

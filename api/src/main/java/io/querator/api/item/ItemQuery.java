@@ -83,6 +83,7 @@ record ItemQuery(
     }
     Texts.checkSize("schedule", request.getSchedule(), Limits.SCHEDULE_NAME_BYTES_MAX);
     ItemFlows.checkName("tenant", request.getTenant());
+    ItemFlows.checkName("ancestor_tenant", request.getAncestorTenant());
     ItemFlows.checkName("group", request.getGroup());
     Duration age = Durations.delay("older_than", request.getOlderThan());
     Duration ageMax = Durations.upTo("newer_than", request.getNewerThan(), Limits.KEEP_MAX);
@@ -128,7 +129,11 @@ record ItemQuery(
   }
 
   KeptSelection keptSelection() {
-    return new KeptSelection(request.getTenant(), outcomes, cameAfter, cameBefore, before);
+    String tenant =
+        request.getTenant().isEmpty()
+            ? KeptTenantRecord.descendantsOf(request.getAncestorTenant())
+            : request.getTenant();
+    return new KeptSelection(tenant, outcomes, cameAfter, cameBefore, before);
   }
 
   private static State state(String text) {
@@ -251,6 +256,8 @@ record ItemQuery(
         && ErrorCause.contains(extra.error(), request.getError())
         && (!request.hasCause() || ErrorCause.matches(request.getCause(), extra.error()))
         && (request.getTenant().isEmpty() || request.getTenant().equals(extra.flow().tenant()))
+        && (request.getAncestorTenant().isEmpty()
+            || request.getAncestorTenant().equals(extra.ancestorTenant()))
         && (request.getGroup().isEmpty() || request.getGroup().equals(extra.flow().group()))
         && (request.getSchedule().isEmpty()
             || request.getSchedule().equals(extra.headers().get(RunItems.NAME_HEADER)))

@@ -85,7 +85,7 @@ public final class SearchItemsHandler
     ServedQueue queue = queues.find(request.getQueueName(), context.access());
     List<PartitionSlot> searched = queue.partitions();
     StorageItemsSearchResponse response = searchQueue(queue, request, context);
-    if (request.getTenant().isEmpty()
+    if ((request.getTenant().isEmpty() && request.getAncestorTenant().isEmpty())
         || response.getItemsCount() > 0
         || !response.getNext().isEmpty()) {
       return response;

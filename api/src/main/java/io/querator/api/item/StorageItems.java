@@ -60,6 +60,7 @@ public final class StorageItems {
                     .setSourceId(texts.fit(whole.getSourceId())))
             .setStatus(JobMessages.status(item))
             .addAllAllPartQueues(item.item().extra().chain().partQueues())
+            .setAncestorTenant(item.item().extra().ancestorTenant())
             .setPushUrl(whole.getHeadersOrDefault(Webhook.URL_HEADER, ""))
             .setPushStatus(pushed.lookingAt() ? Integer.parseInt(pushed.group(1)) : 0)
             .setPayloadBytes(item.item().content().payload().length)

@@ -18,7 +18,8 @@ import picocli.CommandLine.Option;
 /// `querator erase`.
 @Command(
     name = "erase",
-    description = "delete all jobs of a tenant, with their results, parts and dead letters",
+    description =
+        "delete all jobs of a tenant, with their results, follow-ups, parts and dead letters",
     footer = {"%nExample:", "  querator erase --tenant acme --namespace shop --dry-run"})
 public final class EraseCommand extends NodeCommand {
   @Option(

@@ -19,14 +19,15 @@ import java.util.stream.Stream;
 /// are paused, outgoing items must leave before each further round, and neither the first round nor
 /// one that ran before a pause can be the last.
 ///
-/// Most jobs are deleted as they are found. Jobs with parts, the *parents*, need an order:
+/// A job without a tenant counts as the tenant's if its `ancestor_tenant` says so. Most jobs are
+/// deleted as they are found. Jobs with parts, the *parents*, need an order:
 ///
-/// - A part need not have the tenant, and is then found only through its parent. So a parent that
-///   has ended is deleted last, and an interrupted erasure can be repeated.
+/// - A part that is stored without `ancestor_tenant` is found only through its parent. So a parent
+///   that has ended is deleted last, and an interrupted erasure can be repeated.
 /// - Deleting the last open part of a waiting parent would let that parent run. So a parent that
 ///   has not ended is deleted before its open parts.
 ///
-/// The job of a part's failure handler and a subscription's copy of a part have the part's payload
+/// The job of such a part's failure handler and a subscription's copy of it have the part's payload
 /// and no tenant either. So a part that may have such jobs is a parent too.
 final class Erasure {
   private static final int ROUNDS_MAX = 5;

@@ -7,6 +7,7 @@ import java.util.List;
 /// What an erasure needs to know about one stored row of a job. A dead job can have two rows: its
 /// kept record and its dead letter.
 ///
+/// @param tenant the job's own tenant, or else that of its nearest ancestor that has one
 /// @param parent the origin of the job that this one came from, or empty. Parts, follow-ups, copies
 ///   and the jobs of failure handlers have one
 /// @param isPart whether the job reports its end to its parent
@@ -36,7 +37,7 @@ record JobRow(
         item.getId(),
         item.getOrigin().isEmpty() ? item.getId() : item.getOrigin(),
         kind(item),
-        item.getTenant(),
+        item.getTenant().isEmpty() ? found.getAncestorTenant() : item.getTenant(),
         item.getParent(),
         item.hasPart(),
         List.copyOf(found.getAllPartQueuesList()),

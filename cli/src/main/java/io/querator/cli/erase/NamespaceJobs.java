@@ -63,7 +63,7 @@ final class NamespaceJobs {
     this.output = output;
   }
 
-  /// Lists the queues, and checks that the cluster accepts the tenant's name.
+  /// Lists the queues, and checks that the cluster accepts the searches for the tenant.
   static NamespaceJobs open(Connection connection, Output output, String namespace, String tenant) {
     NamespaceJobs jobs = new NamespaceJobs(connection, output, namespace);
     QueratorClient client = jobs.client;
@@ -74,8 +74,16 @@ final class NamespaceJobs {
           "the namespace " + namespace + " has no queue that this key may see; check --namespace");
     }
     try {
-      client.searchItems(request(jobs.names().getFirst(), "kept", tenant).setLimit(1).build());
+      for (var request : requests(jobs.names().getFirst(), "kept", tenant)) {
+        client.searchItems(request.setLimit(1).build());
+      }
     } catch (QueratorException e) {
+      // Previous release: its nodes cannot search by `ancestor_tenant`.
+      if (e.is(RefusalCode.TOO_OLD)) {
+        throw new CommandFailure(
+            ExitStatus.FAILED,
+            "nothing was erased, because a node is too old to find follow-ups; finish the upgrade first");
+      }
       // Any other error concerns only this queue, and its search will report it.
       if (e.code() == HttpURLConnection.HTTP_BAD_REQUEST && !e.is(RefusalCode.NO_QUEUE)) {
         throw e;
@@ -153,38 +161,49 @@ final class NamespaceJobs {
 
   /// Passes the jobs of a queue to `sink`, page by page.
   ///
-  /// @param tenant empty for all jobs
+  /// @param tenant selects the jobs of this tenant and their descendants without a tenant, or all
+  ///   jobs if it is empty
   /// @param endedWithin leaves out the kept jobs that ended earlier, unless it is zero
   void search(String queue, String tenant, Duration endedWithin, Consumer<List<JobRow>> sink) {
     long searched = 0;
     int pages = 0;
     for (String state : STATES) {
-      StorageItemsSearchRequest.Builder request = request(queue, state, tenant);
-      if (state.equals("kept") && !endedWithin.isZero()) {
-        request.setNewerThan(GoDuration.format(endedWithin));
-      }
-      do {
-        StorageItemsSearchResponse page = client.searchItems(request.build());
-        sink.accept(page.getItemsList().stream().map(found -> JobRow.of(queue, found)).toList());
-        request.setFrom(page.getNext());
-        searched += page.getSearched();
-        if (++pages % PAGES_PER_NOTE == 0) {
-          output.note("still searching " + queue + ", after " + Words.count(searched, "item"));
+      for (StorageItemsSearchRequest.Builder request : requests(queue, state, tenant)) {
+        if (state.equals("kept") && !endedWithin.isZero()) {
+          request.setNewerThan(GoDuration.format(endedWithin));
         }
-      } while (!request.getFrom().isEmpty());
+        do {
+          StorageItemsSearchResponse page = client.searchItems(request.build());
+          // The rows are about to be deleted, so do not rely on the node's filter alone.
+          sink.accept(
+              page.getItemsList().stream()
+                  .map(found -> JobRow.of(queue, found))
+                  .filter(row -> tenant.isEmpty() || row.tenant().equals(tenant))
+                  .toList());
+          request.setFrom(page.getNext());
+          searched += page.getSearched();
+          if (++pages % PAGES_PER_NOTE == 0) {
+            output.note("still searching " + queue + ", after " + Words.count(searched, "item"));
+          }
+        } while (!request.getFrom().isEmpty());
+      }
     }
   }
 
-  private static StorageItemsSearchRequest.Builder request(
+  private static List<StorageItemsSearchRequest.Builder> requests(
       String queue, String state, String tenant) {
-    boolean usesIndex = state.equals("kept") && !tenant.isEmpty();
-    return StorageItemsSearchRequest.newBuilder()
-        .setQueueName(queue)
-        .setState(state)
-        .setTenant(tenant)
-        .setLimit(PAGE_ITEMS)
-        .setSort(usesIndex ? "newest" : "")
-        .setPaged(usesIndex);
+    StorageItemsSearchRequest.Builder request =
+        StorageItemsSearchRequest.newBuilder()
+            .setQueueName(queue)
+            .setState(state)
+            .setLimit(PAGE_ITEMS);
+    if (tenant.isEmpty()) {
+      return List.of(request);
+    }
+    if (state.equals("kept")) {
+      request.setSort("newest").setPaged(true); // This search uses an index.
+    }
+    return List.of(request.clone().setTenant(tenant), request.setAncestorTenant(tenant));
   }
 
   /// Deletes rows of one queue. Unlike a cancel, this runs no failure handler and keeps no record.

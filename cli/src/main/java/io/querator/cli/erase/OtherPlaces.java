@@ -22,9 +22,8 @@ record OtherPlaces(QueratorClient client, QueueProgress progress, String tenant)
     if (client.accessMe().getQueuesCount() > 0) {
       report.unchecked("the queues that are hidden from this key");
     }
-    report.unchecked(
-        "parts without a tenant whose parent no longer exists; set tenant on parts so that they are always found");
-    report.unchecked("follow-ups without the tenant, outbox rows, exports, logs and backups");
+    report.unchecked("follow-ups without a tenant that are stored without their ancestor's tenant");
+    report.unchecked("other namespaces, outbox rows, exports, logs and backups");
   }
 
   /// A search leaves out damaged rows. Only a key with `system.health` gets the findings.

@@ -152,6 +152,21 @@ final class TenantSearchTest {
   }
 
   @Test
+  void readsOnlyTheKeptDescendantsOfTheTenant() {
+    call("queue.produce", ",'request_timeout':'1m','items':[{'tenant':'acme','reference':'job'}]");
+    call(
+        "queue.complete",
+        ",'request_timeout':'1m','done':[{'id':'%s','then':[{'reference':'follow-up'}]}]"
+            .formatted(node.lease(queue, 1, "1m").body().findValue("id").asText()));
+    node.complete(queue, 0, node.lease(queue, 1, "1m").body().findValue("id").asText());
+    complete("", OTHERS / 2, "other");
+
+    assertThat(rowsFor("'ancestor_tenant':'acme'", "follow-up")).isLessThan(20);
+    assertThat(rowsFor("'tenant':'acme'", "job")).isLessThan(20);
+    assertThat(rowsFor("'ancestor_tenant':'globex'")).isLessThan(20);
+  }
+
+  @Test
   void readsOnlyTheJobsOfTheTenantAndTheOutcome() {
     fill();
 

@@ -171,6 +171,7 @@ final class DepartureEffects {
       send(
           parts.get(i),
           origin,
+          departure.extra(),
           new ItemChain.Part(
               memory.key().bits(), position, i, request.requireSuccess(), ancestors, laterRuns));
     }
@@ -200,12 +201,11 @@ final class DepartureEffects {
     return new JobHistory(after).split(turn.now(), parts.size());
   }
 
-  private void send(FollowUp item, String origin, ItemChain.@Nullable Part part) {
-    ItemChain.Parent parent = new ItemChain.Parent(turn.settings().queue(), origin);
+  private void send(FollowUp item, String origin, ItemExtra job, ItemChain.@Nullable Part part) {
     long from = Math.max(turn.now(), item.item().enqueueAt());
     writer.send(
         item.anchor().bits(),
-        item.outgoing(parent, part),
+        item.outgoing(turn.settings().queue(), origin, job, part),
         Math.min(from + turn.settings().expireMicros(), ChainWriter.NO_EXPIRY));
   }
 
@@ -215,7 +215,7 @@ final class DepartureEffects {
     if (chain.parent() != null && chain.part() != null && reports(departure, chain.part())) {
       report(extra, chain, origin, ending, error);
     }
-    departure.then.forEach(item -> send(item, origin, null));
+    departure.then.forEach(item -> send(item, origin, extra, null));
     Move move = departure.move;
     if (move == null) {
       return;

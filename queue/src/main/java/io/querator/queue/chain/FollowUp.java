@@ -24,7 +24,9 @@ public record FollowUp(TransferTarget target, PartitionKey anchor, AddCommand.Ne
   }
 
   /// Returns the content of the row in which the item waits to be sent.
-  ItemContent outgoing(ItemChain.Parent parent, ItemChain.@Nullable Part part) {
+  ///
+  /// @param job the item that has created this one, with its `queue` and `origin`
+  ItemContent outgoing(String queue, String origin, ItemExtra job, ItemChain.@Nullable Part part) {
     ItemChain.Send send =
         new ItemChain.Send(
             target.queue(),
@@ -34,7 +36,9 @@ public record FollowUp(TransferTarget target, PartitionKey anchor, AddCommand.Ne
             stored(item.unique()),
             false);
     ItemContent content = item.content();
-    return content.with(ItemExtra.decode(content.extra()).with(ItemChain.sent(parent, part, send)));
+    ItemExtra extra = ItemExtra.decode(content.extra());
+    ItemChain.Parent parent = ItemChain.Parent.of(queue, origin, job, extra.flow());
+    return content.with(extra.with(ItemChain.sent(parent, part, send)));
   }
 
   /// Returns the item that the target queue adds for an outgoing row.

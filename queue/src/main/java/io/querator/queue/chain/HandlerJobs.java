@@ -42,10 +42,11 @@ record HandlerJobs(TurnContext turn, IncomingItems incoming, long enqueueAt) {
       FailureHandler rule, ItemContent failed, String origin, ItemChain.FailedJob failure) {
     String queue = turn.settings().queue();
     ItemFlow flow = ItemExtra.waitsWith(failed.extra());
+    ItemExtra job = ItemExtra.decode(failed.extra());
     ItemExtra extra =
-        ItemExtra.of(ItemExtra.decode(failed.extra()).headers())
+        ItemExtra.of(job.headers())
             .with(new ItemFlow(flow.priority(), flow.tenant(), ""))
-            .with(ItemChain.handling(new ItemChain.Parent(queue, origin), failure));
+            .with(ItemChain.handling(ItemChain.Parent.of(queue, origin, job, flow), failure));
     ItemContent content =
         new ItemContent(rule.handler(), failed.reference(), failed.encoding(), failed.payload());
     turn.useLoopAndHandlerFormat();

@@ -5,6 +5,7 @@ import io.querator.queue.turn.TurnContext;
 import io.querator.storage.item.ItemChain;
 import io.querator.storage.item.ItemExtra;
 import io.querator.storage.item.ItemHead;
+import io.querator.storage.state.KeptTenantRecord;
 import java.util.List;
 
 /// Releases the records that are attached to a job, in the commit in which its last row leaves the
@@ -45,7 +46,8 @@ record JobRecordCleanup(TurnContext turn) {
     turn.memory()
         .chains
         .tenants
-        .remove(kept.head(), extra.flow().tenant(), extra.chain().ending(), turn.changes());
+        .remove(
+            kept.head(), KeptTenantRecord.tenantOf(extra), extra.chain().ending(), turn.changes());
   }
 
   private void discardCheckpoints(List<LastRow> rows) {

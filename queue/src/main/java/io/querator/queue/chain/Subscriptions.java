@@ -401,7 +401,9 @@ public final class Subscriptions {
             ItemExtra.of(extra.headers())
                 .with(new ItemFlow(flow.priority(), flow.tenant(), flow.group()))
                 .with(extra.attributes())
-                .with(ItemChain.sent(new ItemChain.Parent(queue, extra.origin()), null, send)));
+                .with(
+                    ItemChain.sent(
+                        ItemChain.Parent.of(queue, extra.origin(), extra, flow), null, send)));
   }
 
   /// Moves a cursor forward by one page, but not beyond the position number `last`.

@@ -90,9 +90,9 @@ public final class TenantIndex {
         : Math.max(FIRST_NUMBER, chains.keptFrom);
   }
 
-  /// Adds the record for a kept row, if the row has a tenant.
+  /// Adds the record for a kept row, if the row or one of its ancestors has a tenant.
   void add(long position, long placedAt, ItemExtra kept, TurnChanges changes) {
-    if (!kept.flow().tenant().isEmpty()) {
+    if (!KeptTenantRecord.tenantOf(kept).isEmpty()) {
       hasKeys = true;
       changes.addKey(key(position, placedAt, kept));
     }
@@ -100,7 +100,8 @@ public final class TenantIndex {
 
   private static KeyEntry key(long position, long placedAt, ItemExtra kept) {
     return new KeptTenantRecord(Position.number(position), placedAt)
-        .encode(kept.flow().tenant(), JobPhase.ended(requireNonNull(kept.chain().ending())));
+        .encode(
+            KeptTenantRecord.tenantOf(kept), JobPhase.ended(requireNonNull(kept.chain().ending())));
   }
 
   /// Deletes the record of a kept row that this turn deletes.
@@ -169,7 +170,7 @@ public final class TenantIndex {
         .withExtras(
             page.stream().filter(ItemHead::isKept).toList(),
             (row, extra) -> {
-              if (!extra.flow().tenant().isEmpty() && extra.chain().ending() != null) {
+              if (!KeptTenantRecord.tenantOf(extra).isEmpty() && extra.chain().ending() != null) {
                 KeyEntry key = key(row.position(), row.placedAt(), extra);
                 missing.put(key.hash(), key);
               }

@@ -58,7 +58,7 @@ final class CancelTest {
   private List<ItemId> produceParts(int count) {
     ItemChain chain =
         ItemChain.sent(
-                new ItemChain.Parent("q", PARENT),
+                new ItemChain.Parent("q", PARENT, ""),
                 new ItemChain.Part(1, 1, 0, false),
                 new ItemChain.Send("q", 1, 0, 0, null, false))
             .arrived();

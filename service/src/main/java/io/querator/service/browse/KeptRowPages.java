@@ -146,7 +146,8 @@ final class KeptRowPages {
     Map<Long, byte[]> extras = store.extras(opened, Heads.positions(rows));
     return rows.stream()
         .filter(row ->
-            ItemExtra.decode(extras.get(row.position())).flow().tenant().equals(selection.tenant()))
+            KeptTenantRecord.tenantOf(ItemExtra.decode(extras.get(row.position())))
+                .equals(selection.tenant()))
         .toList();
   }
 

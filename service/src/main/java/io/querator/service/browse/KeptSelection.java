@@ -8,7 +8,7 @@ import org.jspecify.annotations.Nullable;
 
 /// Selects kept rows by what can be known without reading their content.
 ///
-/// @param tenant empty for all rows
+/// @param tenant see [io.querator.storage.state.KeptTenantRecord#tenantOf]; empty for all rows
 /// @param outcomes only these ranges of a tenant's keys are read. The caller must still check the
 ///   outcome of each item
 /// @param endedFrom the earliest end that matches, in microseconds since 1970

@@ -73,14 +73,16 @@ final class ChainJson {
   private static Parent readParent(JsonParser json) throws IOException {
     String queue = "";
     String origin = "";
+    String tenant = "";
     for (String name = first(json); name != null; name = next(json)) {
       switch (name) {
         case "queue" -> queue = text(json);
         case "origin" -> origin = text(json);
+        case "tenant" -> tenant = text(json);
         default -> {}
       }
     }
-    return new Parent(queue, origin);
+    return new Parent(queue, origin, tenant);
   }
 
   private static void writeParent(JsonGenerator json, @Nullable Parent parent) throws IOException {
@@ -88,6 +90,7 @@ final class ChainJson {
       json.writeObjectFieldStart("parent");
       put(json, "queue", parent.queue());
       put(json, "origin", parent.origin());
+      put(json, "tenant", parent.tenant());
       json.writeEndObject();
     }
   }

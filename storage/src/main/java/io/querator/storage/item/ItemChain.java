@@ -54,7 +54,16 @@ public record ItemChain(
   }
 
   /// The item whose completion, split or subscription has created this item.
-  public record Parent(String queue, String origin) {}
+  ///
+  /// @param tenant the tenant of the nearest ancestor that has one, or empty. Only an item without
+  ///   a tenant of its own has it. It serves to erase the item, and never affects its delivery
+  public record Parent(String queue, String origin, String tenant) {
+    /// Returns the link from an item with the flow `child` to the job that has created it.
+    public static Parent of(String queue, String origin, ItemExtra job, ItemFlow child) {
+      String inherited = job.flow().tenant().isEmpty() ? job.ancestorTenant() : job.flow().tenant();
+      return new Parent(queue, origin, child.tenant().isEmpty() ? inherited : "");
+    }
+  }
 
   /// Links an item that a split has created to its parent.
   ///

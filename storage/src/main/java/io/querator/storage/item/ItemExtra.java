@@ -131,6 +131,11 @@ public record ItemExtra(
             .toList();
   }
 
+  /// Returns the [ItemChain.Parent#tenant], or an empty text if the item has no parent.
+  public String ancestorTenant() {
+    return chain.parent() == null ? "" : chain.parent().tenant();
+  }
+
   /// Whether the job has checkpoints, or has waited for a signal, a time or a gather. Such a job
   /// needs the calls for checkpoints to finish, even if its queue no longer has `keep`. The caller
   /// must have set [ItemChain#hadCheckpoints] for an unfinished job.

@@ -1,5 +1,6 @@
 package io.querator.storage.state;
 
+import io.querator.storage.item.ItemExtra;
 import io.querator.storage.job.JobPhase;
 import java.util.List;
 
@@ -15,6 +16,19 @@ public record KeptTenantRecord(long number, long placedAt) {
 
   private static final long OUTCOME_MASK = 3;
   private static final long PREFIX = KeyKind.KEPT_TENANT.start().hash().high();
+
+  /// Returns the name under which a kept row has its record, or an empty text if it has none.
+  public static String tenantOf(ItemExtra kept) {
+    return kept.flow().tenant().isEmpty()
+        ? descendantsOf(kept.ancestorTenant())
+        : kept.flow().tenant();
+  }
+
+  /// Returns the name for the rows with an [ItemExtra#ancestorTenant], which are a range of their
+  /// own. No tenant has that name, because it contains a NUL.
+  public static String descendantsOf(String tenant) {
+    return tenant.isEmpty() ? "" : '\0' + tenant;
+  }
 
   private static KeyHash name(String tenant) {
     return KeyHash.of('t', tenant);

@@ -101,7 +101,7 @@ final class ExtraJsonTest {
     ItemChain.Dedup unique =
         flag() ? null : new ItemChain.Dedup(text(), number(), flag(), number(), text(), flag());
     return new ItemChain(
-        flag() ? null : new ItemChain.Parent(text(), text()),
+        flag() ? null : new ItemChain.Parent(text(), text(), text()),
         flag()
             ? null
             : new ItemChain.Part(number(), number(), count(), flag(), some(text()), some(text())),

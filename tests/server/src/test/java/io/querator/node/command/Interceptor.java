@@ -23,8 +23,14 @@ final class Interceptor implements AutoCloseable {
       HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).build();
   private final Map<String, Consumer<byte[]>> actions = new ConcurrentHashMap<>();
   private final List<Throwable> failures = new CopyOnWriteArrayList<>();
+  private final Map<String, Edit> edits = new ConcurrentHashMap<>();
   private final HttpServer server;
   private final URI node;
+
+  /// Computes the body that the command gets in place of the node's response.
+  interface Edit {
+    byte[] apply(byte[] request, byte[] response) throws IOException;
+  }
 
   Interceptor(URI node) throws IOException {
     this.node = node;
@@ -51,6 +57,11 @@ final class Interceptor implements AutoCloseable {
         });
   }
 
+  /// Edits each successful response to such a call.
+  void afterEach(Call<?, ?> call, Edit edit) {
+    edits.put(call.path(), edit);
+  }
+
   private void forward(HttpExchange exchange) throws IOException {
     try (exchange) {
       byte[] body = exchange.getRequestBody().readAllBytes();
@@ -74,9 +85,10 @@ final class Interceptor implements AutoCloseable {
       exchange
           .getResponseHeaders()
           .put("Content-Type", response.headers().allValues("Content-Type"));
-      exchange.sendResponseHeaders(
-          response.statusCode(), response.body().length == 0 ? -1 : response.body().length);
-      exchange.getResponseBody().write(response.body());
+      Edit edit = response.statusCode() == 200 ? edits.get(path) : null;
+      byte[] answer = edit == null ? response.body() : edit.apply(body, response.body());
+      exchange.sendResponseHeaders(response.statusCode(), answer.length == 0 ? -1 : answer.length);
+      exchange.getResponseBody().write(answer);
     }
   }
 

@@ -5,7 +5,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import io.querator.client.Call;
+import io.querator.client.message.FoundItem;
+import io.querator.client.message.StorageItemsSearchRequest;
+import io.querator.client.message.StorageItemsSearchResponse;
 import io.querator.node.contract.TestServer;
+import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.UUID;
@@ -15,6 +20,8 @@ import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /// `history --tenant` and `erase`, on a node that wants keys. Each test has its own namespace.
 @Tag("long")
@@ -33,7 +40,9 @@ final class TenantCommandsIT {
   private final String jobs;
   private final String parts;
 
-  TenantCommandsIT() {
+  @AutoClose private final Interceptor calls = new Interceptor(server.uri());
+
+  TenantCommandsIT() throws IOException {
     api("namespaces.create", "'name':'%s'", namespace);
     jobs = queue("jobs");
     parts = queue("parts");
@@ -101,10 +110,84 @@ final class TenantCommandsIT {
         .toList();
   }
 
-  private User withKey(String fields) {
-    return user.with(
+  private User withKey(User base, String fields) {
+    return base.with(
         "QUERATOR_API_KEY",
         api("apikeys.create", "'name':'%s',%s", UUID.randomUUID(), fields).path("key").asText());
+  }
+
+  /// @param seesAncestors false to see all items as if they were stored without `ancestor_tenant`
+  private User eraser(boolean seesAncestors) {
+    if (!seesAncestors) {
+      calls.afterEach(
+          Call.STORAGE_ITEMS_SEARCH,
+          (request, response) -> {
+            var page = StorageItemsSearchResponse.parseFrom(response).toBuilder();
+            if (!StorageItemsSearchRequest.parseFrom(request).getAncestorTenant().isEmpty()) {
+              page.clearItems();
+            }
+            page.getItemsBuilderList().forEach(FoundItem.Builder::clearAncestorTenant);
+            return page.build().toByteArray();
+          });
+    }
+    return User.of(calls.uri(), home).with("QUERATOR_API_KEY", KEY);
+  }
+
+  /// Completes a leased job with one follow-up for each reference.
+  private void then(String queue, String id, String to, String tenant, String... references) {
+    api(
+        "queue.complete",
+        "'queue_name':'%s','request_timeout':'1m','done':[{'id':'%s','then':[%s]}]",
+        queue,
+        id,
+        Stream.of(references)
+            .map(reference ->
+                "{'queue_name':'%s','tenant':'%s','kind':'job','reference':'%s'}"
+                    .formatted(to, tenant, reference))
+            .collect(Collectors.joining(",")));
+    awaitSent(queue);
+  }
+
+  @Test
+  void erasesFollowUpsInEveryStateAfterTheirAncestorsAreGone() {
+    String mails = queue("mails");
+    String copies = queue("copies");
+    user.ok("queues edit --keep 0s", jobs);
+    user.ok("queues edit --keep 0s", parts);
+    user.ok("subscriptions put", mails, "--to", copies);
+    api(
+        "queues.put",
+        "'queue_name':'%s','failure_handlers':[{'kind':'job','handler':'undo'}]",
+        mails);
+    then(jobs, start("acme", "order"), parts, "", "invoice");
+    then(parts, lease(parts), mails, "", "kept", "dead", "retried", "leased", "waiting");
+    complete(mails, lease(mails));
+    reject(mails, lease(mails));
+    api("queue.retry", "'queue_name':'%s','items':[{'id':'%s','delay':'1h'}]", mails, lease(mails));
+    lease(mails);
+    then(jobs, start("acme", "gift"), parts, "globex", "handed over");
+    then(parts, lease(parts), mails, "", "of globex");
+    user.ok("produce --reference plain", mails, "x");
+    await().until(() -> user.items(copies, "reference"), List.of("kept")::equals);
+
+    long planned = user.ok(erase + " --dry-run").json().path("items").asLong();
+    long erased = user.ok(erase + " --yes").json().path("items").asLong();
+
+    assertThat(stored(jobs, parts, mails, copies)).containsExactly("of globex", "plain");
+    // The five follow-ups, the copy, the dead letter and the failure handler's job.
+    assertThat(List.of(planned, erased)).containsOnly(8L);
+  }
+
+  @Test
+  void doesNotTreatAFollowUpAsItsAncestorsTenantOtherwise() {
+    user.ok("queues pause --tenant acme", parts);
+    then(jobs, start("acme", "order"), parts, "", "invoice");
+    user.ok("queues clear --yes --tenant acme", parts);
+
+    assertThat(user.ok("items -o json", parts).each("tenant")).containsExactly("");
+    complete(parts, lease(parts));
+    assertThat(user.ok("history -o json", parts).each("reference")).containsExactly("invoice");
+    assertThat(user.ok("history -o json --tenant acme", parts).each("reference")).isEmpty();
   }
 
   @Test
@@ -157,8 +240,10 @@ final class TenantCommandsIT {
     assertThat(user.ok(erase + " --yes").json().path("items").asInt()).isZero();
   }
 
-  @Test
-  void erasesThePartsAtEveryDepthWithoutLettingAParentRun() {
+  @ParameterizedTest
+  @ValueSource(booleans = {true, false})
+  void erasesThePartsAtEveryDepthWithoutLettingAParentRun(boolean seesAncestors) {
+    User eraser = eraser(seesAncestors);
     String leaves = queue("leaves");
     split(jobs, start("globex", "other"), leaves, "");
     complete(leaves, lease(leaves));
@@ -172,8 +257,8 @@ final class TenantCommandsIT {
     split(parts, lease(parts), leaves, "", "acme");
     User.Running worker = user.start("work " + jobs + " -- echo has run");
 
-    long planned = user.ok(erase + " --dry-run").json().path("items").asLong();
-    long erased = user.ok(erase + " --yes").json().path("items").asLong();
+    long planned = eraser.ok(erase + " --dry-run").json().path("items").asLong();
+    long erased = eraser.ok(erase + " --yes").json().path("items").asLong();
 
     assertThat(worker.stop().out()).isEmpty();
     assertThat(List.of(planned, erased)).containsOnly(10L);
@@ -208,7 +293,10 @@ final class TenantCommandsIT {
     complete(jobs, lease(jobs));
 
     JsonNode refused =
-        withKey("'permissions':['queue.stats']").run(erase + " --yes").with(3).json();
+        withKey(eraser(false), "'permissions':['queue.stats']")
+            .run(erase + " --yes")
+            .with(3)
+            .json();
 
     assertThat(refused.path("not_erased").toString())
         .contains(parts, "queue.clear", "the jobs that have parts stay");
@@ -227,7 +315,7 @@ final class TenantCommandsIT {
         jobs);
     user.ok("subscriptions put", jobs, "--to", outside);
 
-    User limited = withKey("'permissions':['queue.*'],'queues':['" + namespace + "*']");
+    User limited = withKey(user, "'permissions':['queue.*'],'queues':['" + namespace + "*']");
     JsonNode report = limited.run(erase + " --yes").with(3).json();
 
     assertThat(report.path("not_erased").toString())
@@ -236,7 +324,7 @@ final class TenantCommandsIT {
         .contains(
             "copies from " + jobs + " in " + outside,
             "the queues that are hidden",
-            "whose parent no longer exists");
+            "other namespaces");
     assertThat(stored(jobs, parts, outside)).containsExactly("parent", "part", "part");
     assertThat(user.run(erase + " --yes").with(3).out()).contains("parts in " + outside);
   }
@@ -260,8 +348,10 @@ final class TenantCommandsIT {
     assertThat(stored(jobs, parts)).isEmpty();
   }
 
-  @Test
-  void erasesARedrivenPartAndTheHandlersJobsAndCopiesOfParts() {
+  @ParameterizedTest
+  @ValueSource(booleans = {true, false})
+  void erasesARedrivenPartAndTheHandlersJobsAndCopiesOfParts(boolean seesAncestors) {
+    User eraser = eraser(seesAncestors);
     String copies = queue("copies");
     user.ok("subscriptions put", parts, "--to", copies);
     api(
@@ -286,9 +376,9 @@ final class TenantCommandsIT {
         });
     awaitSent(parts);
 
-    long planned = user.ok(erase + " --dry-run").json().path("items").asLong();
+    long planned = eraser.ok(erase + " --dry-run").json().path("items").asLong();
 
-    assertThat(user.ok(erase + " --yes").json().path("items").asLong()).isEqualTo(planned);
+    assertThat(eraser.ok(erase + " --yes").json().path("items").asLong()).isEqualTo(planned);
     assertThat(stored(jobs, parts, copies)).containsExactly("plain", "plain");
   }
 

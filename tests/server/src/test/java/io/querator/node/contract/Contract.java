@@ -549,6 +549,7 @@ public record Contract(
         .refuses(
             "schedule is invalid; cannot be greater than '200' bytes",
             "{'schedule':'" + "é".repeat(101) + "'}");
+    names(rules, "{'%s':'%s'}", "ancestor_tenant");
     delay(names(rules), "older_than", "{'older_than':'%s'}");
     return ChainRules.duration(rules, "newer_than", "newer_than", "87600h0m0s", "87600h0m1s")
         .refuses(
