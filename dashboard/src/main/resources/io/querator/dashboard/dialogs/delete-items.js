@@ -24,11 +24,13 @@ export const partsWarning = items => html`
 const requests = (queue, items) =>
   [...Map.groupBy(items, one => one.partition ?? 0)].map(([partition, some]) => ({ queue_name: queue, partition, ids: some.map(one => one.item.id) }));
 
-/** @param {string} queue @param {FoundItem[]} items */
+/** @param {string} queue @param {FoundItem[]} items @returns {Promise<number>} how many of them still existed */
 async function remove(queue, items) {
+  let missed = 0;
   for (const request of requests(queue, items)) {
-    await call('storage/items.delete', request);
+    missed += (await call('storage/items.delete', request)).not_found?.length ?? 0;
   }
+  return items.length - missed;
 }
 
 /** @param {string} queue @param {FoundItem[]} chosen */
@@ -42,8 +44,8 @@ export const deleteChosen = (queue, chosen) =>
     sure: () => (chosen.length > MANY ? queue : ''),
     request: () => ['storage/items.delete', requests(queue, chosen)[0]],
     run: async () => {
-      await remove(queue, chosen);
-      return 'Deleted';
+      const deleted = await remove(queue, chosen);
+      return deleted === chosen.length ? 'Deleted' : `Deleted ${number(deleted)} of ${number(chosen.length)}. The others have moved or ended in the meantime`;
     },
   });
 
@@ -80,8 +82,7 @@ export function deleteAll(scan, words) {
           return `Stopped after ${count(deleted, 'item')}`;
         }
         const items = scan.ofGroup(answer.items ?? []);
-        await remove(search.queue_name, items);
-        deleted += items.length;
+        deleted += await remove(search.queue_name, items);
         searched += answer.searched ?? 0;
         from = answer.next;
         redraw();

@@ -148,6 +148,20 @@ final class DashboardRacesIT {
   }
 
   @Test
+  void doesNotReportAnItemAsDeletedThatHasRunMeanwhile() {
+    queue.produce("a", "b");
+    tab.open("#/queue/" + queue.name() + "/waiting");
+    tab.page().getByLabel("Select all").check();
+    tab.press("Delete 2");
+
+    queue.complete(queue.lease(1));
+    tab.confirm();
+
+    tab.page().getByText("Deleted 1 of 2").waitFor();
+    assertThat(queue.total()).isZero();
+  }
+
+  @Test
   void asksAgainBeforeItDeletesMoreItemsThanTheListHas() {
     queue.produceKinds(110);
     tab.open("#/queue/" + queue.name() + "/waiting");
