@@ -319,9 +319,7 @@ public final class AccessData implements AutoCloseable {
   /// @return the record of the first start, which may be another node's
   /// @throws StorageException.Unavailable if the database is unavailable
   public FirstStart begin(String node, @Nullable String key) {
-    FirstStart first = change(Who.NODE, asking -> KeyCalls.first(node, key, asking));
-    storage.closeToOlderPrograms();
-    return first;
+    return change(Who.NODE, asking -> KeyCalls.first(node, key, asking));
   }
 
   /// Generates a key for [#begin], without storing it.

@@ -88,11 +88,6 @@ class AccessDataTest {
     public Map<String, Instant> lastUses() {
       return log().lastUses();
     }
-
-    @Override
-    public void closeToOlderPrograms() {
-      log().closeToOlderPrograms();
-    }
   }
 
   private static final class Cluster implements AutoCloseable {

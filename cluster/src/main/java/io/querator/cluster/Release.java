@@ -31,6 +31,12 @@ public enum Release {
     return nodeLevel >= featureLevel;
   }
 
+  /// Whether a node is too old to share a cluster with one of `ownLevel`. A rolling upgrade spans
+  /// one release.
+  public static boolean isTooOld(int nodeLevel, int ownLevel) {
+    return nodeLevel < ownLevel - 1;
+  }
+
   /// Whether every member of the cluster has the features of this release.
   public boolean isSupportedByAll(OwnershipView view) {
     return view.members().stream().allMatch(member -> isSupportedAt(member.featureLevel()));

@@ -350,10 +350,10 @@ final class ClusterConnection implements AutoCloseable {
   CompletableFuture<?> vote() {
     if (seeds.keySet().equals(Set.of(node))) {
       // A single seed node must first learn from its Raft log which nodes may still be serving.
-      member().whenLeading().thenRun(() -> checks.start(peerAddress));
+      member().whenLeading().thenRun(() -> checks.start(peerAddress, member()));
     } else if (!seeds.isEmpty()) {
       member().leadOnlyIf(checks::mayLead);
-      checks.start(peerAddress);
+      checks.start(peerAddress, member());
     }
     member().whenAdmitted().thenRun(checks::admitted);
     return member().vote();

@@ -174,7 +174,7 @@ public final class Node implements AutoCloseable {
       pushers = pushing;
       Api calls = serveCalls(core, outboxes, pushing);
       sqs.serve(calls, core.service());
-      joinCluster(core, deadlineNanos);
+      joinCluster(core, databases, deadlineNanos);
       definitions.ifPresent(file -> file.apply(calls.whileStarting(), stop));
       state.advance(Phase.SERVING);
       outboxes.start();
@@ -327,7 +327,7 @@ public final class Node implements AutoCloseable {
     return calls;
   }
 
-  private void joinCluster(Core core, long firstDeadlineNanos) {
+  private void joinCluster(Core core, Databases databases, long firstDeadlineNanos) {
     state.advance(Phase.JOINING);
     ClusterMember member = core.cluster().member();
     CompletableFuture<?> found = core.cluster().vote();
@@ -345,6 +345,8 @@ public final class Node implements AutoCloseable {
     AccessStart.begin(settings, core.access(), member.node().value());
     awaitWarmUp(core.service(), deadlineNanos);
     deadlineNanos = checks.awaitCallBack(deadlineNanos);
+    deadlineNanos = checks.awaitReleases(member, deadlineNanos);
+    checks.lockOutOldReleases(databases.catalogue(), deadlineNanos);
     member.join();
     startSelfCheck(core);
     if (!stop.await(found, remaining(deadlineNanos))) {

@@ -5,9 +5,12 @@ import io.querator.cluster.member.ClusterMember;
 import io.querator.node.check.ClusterChecks;
 import io.querator.node.check.SelfCheck;
 import io.querator.node.config.NodeSettings;
+import io.querator.storage.StorageException;
+import io.querator.storage.catalog.Catalogue;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Supplier;
 
 /// Holds a node's start until it has passed its [ClusterChecks]. A node without seed nodes has
 /// nothing to prove.
@@ -19,26 +22,53 @@ record StartChecks(NodeSettings settings, ClusterChecks checks, StopRequest stop
   private static final Duration REPORT_INTERVAL = Duration.ofSeconds(1);
 
   long awaitDatabase(long deadlineNanos) {
-    return isAlone() ? deadlineNanos : await(checks.whenConfirmed(), deadlineNanos);
+    return isAlone()
+        ? deadlineNanos
+        : await(checks.whenConfirmed(), deadlineNanos, this::noMajority);
   }
 
   long awaitCallBack(long deadlineNanos) {
-    return isAlone() ? deadlineNanos : await(checks.whenReached(), deadlineNanos);
+    return isAlone() ? deadlineNanos : await(checks.whenReached(), deadlineNanos, this::noMajority);
+  }
+
+  /// The node must have started its service. It may become the Raft leader of the old nodes while
+  /// it waits, and then has to follow their queue definitions.
+  long awaitReleases(ClusterMember member, long deadlineNanos) {
+    return isAlone()
+        ? deadlineNanos
+        : await(checks.whenReleasesFit(), deadlineNanos, () -> noLeader(member));
+  }
+
+  /// Call this after [#awaitReleases], so that a start by mistake leaves the old nodes able to
+  /// restart.
+  void lockOutOldReleases(Catalogue catalogue, long deadlineNanos) {
+    while (true) {
+      try {
+        catalogue.lockOutOldReleases();
+        return;
+      } catch (StorageException.Unavailable e) {
+        if (System.nanoTime() - deadlineNanos > 0) {
+          throw new StartException("cannot write to the first storage: " + e.getMessage(), e);
+        }
+        stop.await(REPORT_INTERVAL);
+      }
+    }
   }
 
   private boolean isAlone() {
     return settings.cluster().seeds() == null;
   }
 
-  private long await(CompletableFuture<?> passed, long deadlineNanos) {
+  private long await(
+      CompletableFuture<?> passed, long deadlineNanos, Supplier<StartException> timedOut) {
     long deadline = deadlineNanos;
-    while (!stop.await(passed, REPORT_INTERVAL) || !checks.failures().isEmpty()) {
+    while (!stop.await(passed, REPORT_INTERVAL) || !checks.setupFailures().isEmpty()) {
       if (!checks.failures().isEmpty()) {
         checks.reportFailures();
         deadline = System.nanoTime() + settings.startTimeout().toNanos();
         stop.await(passed.isDone() ? REPORT_INTERVAL : Duration.ZERO);
       } else if (System.nanoTime() - deadline > 0) {
-        throw noMajority();
+        throw timedOut.get();
       }
     }
     if (deadline != deadlineNanos) {
@@ -47,7 +77,7 @@ record StartChecks(NodeSettings settings, ClusterChecks checks, StopRequest stop
     return deadline;
   }
 
-  /// Says why this seed node has found no Raft leader.
+  /// Says why this node has found no Raft leader.
   StartException noLeader(ClusterMember member) {
     if (member.logFailure().orElse(null) instanceof String error) {
       return new StartException(

@@ -45,6 +45,7 @@ import io.querator.service.ownership.Membership;
 import io.querator.service.ownership.OwnerTask;
 import io.querator.service.ownership.OwnerTasks;
 import io.querator.service.ownership.PartitionOpener;
+import io.querator.service.ownership.TooOldNodes;
 import io.querator.service.redrive.RedriveRecords;
 import io.querator.service.redrive.Redrives;
 import io.querator.service.relocation.PartitionMoves;
@@ -318,6 +319,7 @@ public final class NodeService implements AutoCloseable {
     loaded.thenRun(() -> orphanCleaner.begin(thread));
     schedule(new PartitionDrains(definitions, follower, seals, transfers, clock));
     schedule(new DividedLimits(peers, clock));
+    new TooOldNodes(thread, member).begin();
     thread.run(() -> droppedItems.begin(thread));
     schedule(relocations);
     schedule(redrives);

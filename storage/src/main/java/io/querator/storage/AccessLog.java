@@ -50,10 +50,6 @@ public interface AccessLog {
 
   Map<String, Instant> lastUses();
 
-  /// Prevents releases without API key support from opening this database. Has no effect on
-  /// MongoDB.
-  void closeToOlderPrograms();
-
   /// The first revision of changes that are to be added.
   ///
   /// @throws IllegalArgumentException as [#add]

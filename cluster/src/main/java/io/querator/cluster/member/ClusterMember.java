@@ -4,6 +4,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.querator.cluster.CommandCodec;
 import io.querator.cluster.Failover;
+import io.querator.cluster.Member;
 import io.querator.cluster.NodeId;
 import io.querator.cluster.OwnershipCommand;
 import io.querator.cluster.OwnershipCommand.Drain;
@@ -11,6 +12,7 @@ import io.querator.cluster.OwnershipCommand.Leave;
 import io.querator.cluster.OwnershipList;
 import io.querator.cluster.OwnershipTable;
 import io.querator.cluster.OwnershipView;
+import io.querator.cluster.Release;
 import io.querator.cluster.Renewal.Report;
 import io.querator.cluster.RenewalCall;
 import io.querator.cluster.RenewalCall.Answer;
@@ -32,6 +34,7 @@ import java.util.Set;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
+import java.util.concurrent.ConcurrentSkipListSet;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
@@ -86,6 +89,10 @@ public final class ClusterMember implements AutoCloseable {
   private final List<Consumer<OwnershipView>> followers = new CopyOnWriteArrayList<>();
   private final CompletableFuture<Boolean> hasLed = new CompletableFuture<>();
   private final CountDownLatch closed = new CountDownLatch(1);
+
+  /// The nodes that did not know [#WATCH] during the current [#findTooOld].
+  private final Set<NodeId> withoutWatch = new ConcurrentSkipListSet<>();
+
   private volatile boolean joined;
   private volatile boolean wasAdmitted;
   private volatile boolean withdrawn;
@@ -128,6 +135,34 @@ public final class ClusterMember implements AutoCloseable {
     }
     return CompletableFuture.anyOf(
         caughtUp, CompletableFuture.allOf(whenAdmitted(), group.whenOtherLeaderSeen()));
+  }
+
+  /// Fetches the table without joining, and looks for running nodes that are too old to share a
+  /// cluster with this one. Blocks. One thread may call this, between [#vote] and [#join].
+  ///
+  /// @return empty if that is not known yet. Without a leader, the table may list stopped nodes
+  public Optional<List<NodeId>> findTooOld() {
+    withoutWatch.clear();
+    OwnershipView before = view();
+    // A seed node that does not lead answers too, but only with a first table.
+    if (renewals.renewWithLeader() && (before.generation() > 0 || view().equals(before))) {
+      return Optional.of(tooOldIn(view()));
+    }
+    if (!withoutWatch.isEmpty()) {
+      return Optional.of(List.copyOf(withoutWatch));
+    }
+    OwnershipView known = view();
+    return known.members().isEmpty() || !tooOldIn(known).isEmpty()
+        ? Optional.empty()
+        : Optional.of(List.of());
+  }
+
+  /// Returns the members that are too old to share a cluster with this node.
+  public List<NodeId> tooOldIn(OwnershipView view) {
+    return view.members().stream()
+        .filter(one -> Release.isTooOld(one.featureLevel(), settings.featureLevel()))
+        .map(Member::id)
+        .toList();
   }
 
   /// Starts sending heartbeats, so that this node can be assigned partitions. Call [#vote] first.
@@ -351,7 +386,15 @@ public final class ClusterMember implements AutoCloseable {
   }
 
   private Answer renew(NodeId to, RenewalCall call, Duration timeout) {
-    Answer answer = ask(to, call, timeout);
+    Answer answer;
+    try {
+      answer = ask(to, call, timeout);
+    } catch (PeerException e) {
+      if (!joined && e.kind() == Kind.NOT_UNDERSTOOD) {
+        withoutWatch.add(to);
+      }
+      throw e;
+    }
     // A changed table may come from the successor of a failed process with the same name.
     if (answer instanceof Answer.Current) {
       failoverTimes.responded(to, now());
@@ -360,11 +403,12 @@ public final class ClusterMember implements AutoCloseable {
   }
 
   private Answer ask(NodeId to, RenewalCall call, Duration timeout) {
+    boolean watches = withdrawn || !joined;
     if (to.equals(settings.node())) {
-      return withdrawn ? watch(call) : hear(call, wasAdmitted);
+      return watches ? watch(call) : hear(call, wasAdmitted);
     }
     String heartbeat = wasAdmitted ? RENEW_ADMITTED : RENEW;
-    Answer answer = send(to, withdrawn ? WATCH : heartbeat, call, timeout);
+    Answer answer = send(to, watches ? WATCH : heartbeat, call, timeout);
     // While the seed list changes, only the table may have the leader's address.
     return answer instanceof Answer.NotLeader(NodeId leader)
             && leader != null

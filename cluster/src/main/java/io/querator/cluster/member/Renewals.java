@@ -192,8 +192,10 @@ final class Renewals implements AutoCloseable {
     }
   }
 
+  /// Looks for the leader, and sends it one heartbeat. Blocks.
+  ///
   /// @return false if none of the seeds says that it leads
-  private boolean renewWithLeader() {
+  boolean renewWithLeader() {
     for (int i = 0; i <= seeds.size() && !closed; i++) {
       NodeId to = target;
       NodeId next = renewWith(to);

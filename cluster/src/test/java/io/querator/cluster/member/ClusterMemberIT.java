@@ -208,6 +208,10 @@ class ClusterMemberIT {
   }
 
   private void start(NodeId node, PeerLink link) {
+    vote(node, link, Release.CURRENT.featureLevel()).join();
+  }
+
+  private ClusterMember vote(NodeId node, PeerLink link, int featureLevel) {
     Path directory = directories.getOrDefault(node, Path.of("unused"));
     UUID incarnation = UUID.randomUUID();
     TestHost host = new TestHost(node, incarnation);
@@ -225,14 +229,14 @@ class ClusterMemberIT {
                 MemberSettings.LEASE,
                 RaftSettings.ELECTION_TIMEOUT,
                 true,
-                Release.CURRENT.featureLevel(),
+                featureLevel,
                 "1.0"),
             link,
             host);
     members.put(node, member);
     host.joined.complete(member);
     CompletableFuture<?> _ = member.vote();
-    member.join();
+    return member;
   }
 
   private PeerLink link(NodeId from) {
@@ -500,6 +504,30 @@ class ClusterMemberIT {
           .until(
               () -> members.values().stream().anyMatch(one -> !one.replacedProcesses().isEmpty()));
       assertThat(old.isReplaced()).isTrue();
+    }
+  }
+
+  @Test
+  void findsTheNodesThatAreTooOldWithoutJoining() {
+    NodeId fourth = new NodeId("d");
+    int level = Release.CURRENT.featureLevel();
+    PeerLink ancient =
+        (_, subject, _, _) -> {
+          throw new PeerException(Kind.NOT_UNDERSTOOD, "unknown subject " + subject, null);
+        };
+
+    assertThat(findTooOld(fourth, link(fourth), level + 1)).isEmpty();
+    assertThat(findTooOld(fourth, link(fourth), level + 2)).hasSameElementsAs(SEEDS);
+    assertThat(findTooOld(fourth, ancient, level)).hasSameElementsAs(SEEDS);
+    assertThat(view().members()).extracting(Member::id).hasSameElementsAs(SEEDS);
+  }
+
+  private List<NodeId> findTooOld(NodeId node, PeerLink link, int featureLevel) {
+    ClusterMember member = vote(node, link, featureLevel);
+    try {
+      return await().atMost(PATIENCE).until(member::findTooOld, Optional::isPresent).orElseThrow();
+    } finally {
+      stop(node);
     }
   }
 

@@ -51,9 +51,8 @@ public final class FirstKey {
   /// @throws IOException if its file cannot be written or read
   public Optional<String> make() throws IOException {
     Files.deleteIfExists(unfinished);
-    if (data.book().firstStart() != null) {
-      // The first node may have crashed before it raised the database's `oldest_reader`.
-      tidyUp(data.begin(node, null));
+    if (data.book().firstStart() instanceof FirstStart earlier) {
+      tidyUp(earlier);
       return Optional.empty();
     }
     String key = Files.exists(file) ? found() : written(data.newKey());

@@ -8,6 +8,7 @@ import io.querator.cluster.NodeId;
 import io.querator.cluster.link.ControlPlane;
 import io.querator.cluster.link.PeerException;
 import io.querator.cluster.link.PeerLink;
+import io.querator.cluster.member.ClusterMember;
 import io.querator.node.peer.FindingCodec;
 import io.querator.node.peer.message.Wire;
 import io.querator.service.stats.Finding;
@@ -30,8 +31,8 @@ import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Runs this node's [DatabaseCheck]s and its [AddressCheck], and answers those of other nodes.
-/// Thread-safe.
+/// Runs this node's [DatabaseCheck]s, its [AddressCheck] and its [ReleaseCheck], and answers the
+/// checks of other nodes. Thread-safe.
 public final class ClusterChecks implements AutoCloseable {
   /// The subjects of the messages that [#answer] takes.
   public static final Set<String> SUBJECTS = Set.of(Witnesses.SUBJECT, ReportedFailures.SUBJECT);
@@ -49,6 +50,7 @@ public final class ClusterChecks implements AutoCloseable {
   private final InstantSource clock;
   private final Witnesses witnesses;
   private final AddressCheck address;
+  private final ReleaseCheck release;
   private final ReportedFailures reported;
   private final Map<String, DatabaseCheck> databases = new ConcurrentSkipListMap<>();
   private volatile String advertised = "";
@@ -65,6 +67,7 @@ public final class ClusterChecks implements AutoCloseable {
     this.clock = clock;
     witnesses = new Witnesses(node, Set.copyOf(seeds), link, members);
     address = new AddressCheck(node, seeds, link, System::nanoTime);
+    release = new ReleaseCheck(node);
     reported = new ReportedFailures(clock);
   }
 
@@ -80,10 +83,11 @@ public final class ClusterChecks implements AutoCloseable {
   }
 
   /// @param advertised the address at which this node expects other nodes to call it
-  public void start(String advertised) {
+  public void start(String advertised, ClusterMember member) {
     this.advertised = advertised;
     databases.values().forEach(check -> ControlPlane.start("database-check", check::run));
     ControlPlane.start("address-check", () -> address.run(advertised));
+    ControlPlane.start("release-check", () -> release.run(member::findTooOld));
   }
 
   /// Compares the databases again, now that the cluster has admitted this node. A starting node
@@ -113,6 +117,11 @@ public final class ClusterChecks implements AutoCloseable {
     return address.whenReached();
   }
 
+  /// Completes when the cluster is known to have no node that is too old for this one.
+  public CompletableFuture<?> whenReleasesFit() {
+    return release.whenPassed();
+  }
+
   /// Blocks briefly after a change of a database server.
   ///
   /// @throws StorageException.Unavailable if the first storage is not accepted, or another storage
@@ -133,6 +142,11 @@ public final class ClusterChecks implements AutoCloseable {
 
   /// Returns the checks that this node currently fails.
   public List<Finding> failures() {
+    return Stream.concat(setupFailures().stream(), release.failure().stream()).toList();
+  }
+
+  /// Returns the [#failures] that concern this node's databases and address.
+  public List<Finding> setupFailures() {
     return Stream.concat(
             databases.values().stream().map(DatabaseCheck::mismatch), Stream.of(address.failure()))
         .flatMap(Optional::stream)
@@ -222,5 +236,6 @@ public final class ClusterChecks implements AutoCloseable {
   public void close() {
     databases.values().forEach(DatabaseCheck::close);
     address.close();
+    release.close();
   }
 }

@@ -8,6 +8,7 @@ import io.querator.service.NodeService;
 import io.querator.service.ServedQueue;
 import io.querator.service.ServiceThread;
 import io.querator.service.Storages;
+import io.querator.service.ownership.TooOldNodes;
 import io.querator.service.routing.PartitionSlot;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -89,6 +90,7 @@ public final class ClusterFindings {
     Stream.of(
             service.findings().current(),
             missingSeeds.findings(),
+            TooOldNodes.findings(service.member()),
             SharedMachine.findings(seeds().seeds(), seedReports()))
         .flatMap(List::stream)
         .forEach(one -> all.add(new Reported(service.member().node(), one)));

@@ -44,4 +44,8 @@ public interface Catalogue {
   ///
   /// @return false if there is none
   boolean delete(String name, long version);
+
+  /// Makes nodes that are older than the previous release refuse this database when they start.
+  /// This has no effect on a database without a schema version.
+  default void lockOutOldReleases() {}
 }

@@ -60,8 +60,4 @@ public final class MemoryAccessLog implements AccessLog {
   public synchronized Map<String, Instant> lastUses() {
     return Map.copyOf(uses);
   }
-
-  /// Does nothing, because no other process can open this store.
-  @Override
-  public void closeToOlderPrograms() {}
 }

@@ -183,10 +183,6 @@ final class MongoAccessLog implements AccessLog {
         });
   }
 
-  /// Does nothing, because MongoDB has no schema version.
-  @Override
-  public void closeToOlderPrograms() {}
-
   private static BsonDocument encode(AccessChange change) {
     BsonDocument document =
         new BsonDocument("revision", new BsonInt64(change.revision()))

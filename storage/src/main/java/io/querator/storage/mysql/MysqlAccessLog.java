@@ -14,11 +14,7 @@ final class MysqlAccessLog extends SqlAccessLog {
   private final Tables tables;
 
   MysqlAccessLog(Tables tables, ConnectionPool pool) {
-    super(
-        pool,
-        Clock.COLUMNS,
-        new Names(tables.access(), tables.accessUse(), tables.schemaVersion()),
-        MysqlSchema.WITH_ACCESS);
+    super(pool, Clock.COLUMNS, new Names(tables.access(), tables.accessUse()));
     this.tables = tables;
   }
 

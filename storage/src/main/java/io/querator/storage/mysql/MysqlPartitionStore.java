@@ -47,7 +47,11 @@ public final class MysqlPartitionStore extends SqlPartitionStore {
         connections,
         settings.commitTimeout());
     this.catalogue =
-        new SqlCatalogue(connections.control(), tables.queue(), new MysqlQueueLayout());
+        new SqlCatalogue(
+            connections.control(),
+            new SqlCatalogue.Schema(
+                tables.queue(), tables.schemaVersion(), MysqlSchema.PREVIOUS_RELEASE),
+            new MysqlQueueLayout());
     this.markers = new SqlMarkers(connections.control(), tables.state(), "partition_key", "`key`");
     this.accessLog = new MysqlAccessLog(tables, connections.control());
     this.riskWatch =

@@ -44,6 +44,9 @@ final class MysqlSchema {
   /// The first version that knows `strict_order`. It changes no table.
   static final int WITH_STRICT_ORDER = 6;
 
+  /// The schema version of the previous release. Nodes that know only a lower one are locked out.
+  static final int PREVIOUS_RELEASE = WITH_STRICT_ORDER;
+
   private static final String APPLIED_AT =
       "applied_at DATETIME(6) NOT NULL DEFAULT CURRENT_TIMESTAMP(6)";
 

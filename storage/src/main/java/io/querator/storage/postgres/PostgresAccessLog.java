@@ -14,11 +14,7 @@ final class PostgresAccessLog extends SqlAccessLog {
   private final Tables tables;
 
   PostgresAccessLog(Tables tables, ConnectionPool pool) {
-    super(
-        pool,
-        Times.COLUMNS,
-        new Names(tables.access(), tables.accessUse(), tables.schemaVersion()),
-        PostgresSchema.WITH_ACCESS);
+    super(pool, Times.COLUMNS, new Names(tables.access(), tables.accessUse()));
     this.tables = tables;
   }
 

@@ -207,7 +207,11 @@ public final class PostgresPartitionStore extends SqlPartitionStore {
 
   /// The catalogue in the same database. It is closed with this store.
   public Catalogue catalogue() {
-    return new SqlCatalogue(control, tables.queue(), new PostgresQueueLayout());
+    return new SqlCatalogue(
+        control,
+        new SqlCatalogue.Schema(
+            tables.queue(), tables.schemaVersion(), PostgresSchema.PREVIOUS_RELEASE),
+        new PostgresQueueLayout());
   }
 
   /// The markers in the same database. They are closed with this store.

@@ -37,6 +37,9 @@ final class PostgresSchema {
   /// The first version that knows `strict_order`. It changes no table.
   static final int WITH_STRICT_ORDER = 7;
 
+  /// The schema version of the previous release. Nodes that know only a lower one are locked out.
+  static final int PREVIOUS_RELEASE = WITH_STRICT_ORDER;
+
   private static final List<Step> STEPS =
       List.of(
           new Step(

@@ -17,20 +17,16 @@ public abstract class SqlAccessLog implements AccessLog {
   ///
   /// @param access the table of changes
   /// @param accessUse the table that records when each API key was last used
-  /// @param schemaVersion the table of applied migrations
-  public record Names(String access, String accessUse, String schemaVersion) {}
+  public record Names(String access, String accessUse) {}
 
   private final ConnectionPool pool;
   private final SqlTimes times;
   private final Names names;
-  private final int version;
 
-  /// @param version the schema version that introduced these tables and API keys
-  protected SqlAccessLog(ConnectionPool pool, SqlTimes times, Names names, int version) {
+  protected SqlAccessLog(ConnectionPool pool, SqlTimes times, Names names) {
     this.pool = pool;
     this.times = times;
     this.names = names;
-    this.version = version;
   }
 
   /// One statement that adds the changes.
@@ -162,14 +158,5 @@ public abstract class SqlAccessLog implements AccessLog {
         "read the use of keys",
         connection ->
             Query.of(sql).map(connection, row -> row.getString(1), row -> times.read(row, 2)));
-  }
-
-  /// Nodes check `oldest_reader` in the newest row. Later migrations carry the value forward.
-  @Override
-  public final void closeToOlderPrograms() {
-    String sql =
-        "UPDATE %s SET oldest_reader = ? WHERE oldest_reader < ?".formatted(names.schemaVersion());
-    pool.repeatableWrite(
-        "close the database to older programs", Query.of(sql, version, version)::update);
   }
 }

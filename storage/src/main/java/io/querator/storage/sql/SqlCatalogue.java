@@ -53,6 +53,11 @@ public final class SqlCatalogue implements Catalogue {
         throws SQLException;
   }
 
+  /// @param queue the qualified name of the table `queue`
+  /// @param schemaVersion that of the table of applied migrations
+  /// @param previousRelease the schema version of the previous release
+  public record Schema(String queue, String schemaVersion, int previousRelease) {}
+
   /// The columns that all databases have, in the order of [#values] and [#read].
   private static final List<String> COMMON_COLUMNS =
       List.of(
@@ -76,6 +81,7 @@ public final class SqlCatalogue implements Catalogue {
   private static final Logger log = LoggerFactory.getLogger(SqlCatalogue.class);
 
   private final ConnectionPool pool;
+  private final Schema schema;
   private final String table;
   private final Layout layout;
   private final List<String> columns;
@@ -88,10 +94,10 @@ public final class SqlCatalogue implements Catalogue {
   /// Unchanged versions are returned as the same map, so that callers can compare them at no cost.
   private volatile IndexedVersions indexed = new IndexedVersions(List.of(), Map.of());
 
-  /// @param table the qualified name of the table `queue`
-  public SqlCatalogue(ConnectionPool pool, String table, Layout layout) {
+  public SqlCatalogue(ConnectionPool pool, Schema schema, Layout layout) {
     this.pool = pool;
-    this.table = table;
+    this.schema = schema;
+    table = schema.queue();
     this.layout = layout;
     columns = Stream.concat(COMMON_COLUMNS.stream(), layout.partitionColumns().stream()).toList();
     select = "SELECT %s FROM %s".formatted(String.join(", ", columns), table);
@@ -262,5 +268,14 @@ public final class SqlCatalogue implements Catalogue {
         layout.partitions(row),
         row.getInt(12),
         times.read(row, 13));
+  }
+
+  /// Nodes check `oldest_reader` in the newest row. Later migrations carry the value forward.
+  @Override
+  public void lockOutOldReleases() {
+    String sql =
+        "UPDATE %s SET oldest_reader = ? WHERE oldest_reader < ?".formatted(schema.schemaVersion());
+    int oldest = schema.previousRelease();
+    pool.repeatableWrite("lock out old releases", Query.of(sql, oldest, oldest)::update);
   }
 }

@@ -51,7 +51,7 @@ abstract class MysqlAccessLogSuite extends AccessLogContract {
     }
   }
 
-  /// Programs of version 1 read the row of the newest version.
+  /// Older programs read the row of the newest version.
   @Test
   void letsOlderProgramsInUntilItIsClosed() throws SQLException {
     Database database = TestMysql.database(kind);
@@ -60,10 +60,10 @@ abstract class MysqlAccessLogSuite extends AccessLogContract {
         MysqlPartitionStore.open(MysqlStores.settings(database), null)) {
       assertThat(execute(database, oldest)).isEqualTo("1");
 
-      open.accessLog().closeToOlderPrograms();
+      open.catalogue().lockOutOldReleases();
     }
 
-    assertThat(execute(database, oldest)).isEqualTo("2");
+    assertThat(execute(database, oldest)).isEqualTo("6");
     MysqlPartitionStore.open(MysqlStores.settings(database), null).close();
   }
 

@@ -49,7 +49,7 @@ final class PostgresAccessLogIT extends AccessLogContract {
     }
   }
 
-  /// Programs of version 2 read the row of the newest version.
+  /// Older programs read the row of the newest version.
   @Test
   void letsOlderProgramsInUntilItIsClosed() throws SQLException {
     TestPostgres.Database database = TestPostgres.database();
@@ -59,10 +59,10 @@ final class PostgresAccessLogIT extends AccessLogContract {
         PostgresPartitionStore.open(TestStores.settings(database), null)) {
       assertThat(execute(database, oldest)).isEqualTo("1");
 
-      open.accessLog().closeToOlderPrograms();
+      open.catalogue().lockOutOldReleases();
     }
 
-    assertThat(execute(database, oldest)).isEqualTo("3");
+    assertThat(execute(database, oldest)).isEqualTo("7");
     PostgresPartitionStore.open(TestStores.settings(database), null).close();
   }
 

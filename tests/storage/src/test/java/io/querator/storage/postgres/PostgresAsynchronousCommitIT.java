@@ -121,7 +121,7 @@ final class PostgresAsynchronousCommitIT {
       store.catalogue().create(Samples.queue(KEY));
       store.accessLog().add(List.of(new AccessChange(1, "user", "ann", "{}", Instant.EPOCH)));
       store.accessLog().erase("user", List.of("ann"), 2);
-      store.accessLog().closeToOlderPrograms();
+      store.catalogue().lockOutOldReleases();
     }
 
     assertThat(texts("SELECT DISTINCT written FROM public.commit_mode"))
