@@ -1,15 +1,8 @@
 package io.querator.cluster;
 
-/// The versions of Querator that can be members of one cluster during a rolling upgrade. Each has
-/// one feature level, which its nodes announce to the others.
+/// The previous and the current release, which can be members of one cluster during a rolling
+/// upgrade. Each has the next feature level, which its nodes announce to the others.
 public enum Release {
-  V0_1(2),
-  V0_2(5),
-  V0_3(6),
-  V0_4(7),
-  V0_5(8),
-  V0_6(9),
-  V0_7(10),
   V0_8(11),
   V0_9(12);
 
