@@ -17,6 +17,7 @@ import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.sql.Statement;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Tag;
@@ -34,7 +35,7 @@ final class ReleaseLimitIT {
     TestPostgres.Database database = TestPostgres.database();
     List<String> storage =
         TestServer.storage(0, database.jdbcUrl(), database.user(), database.password());
-    try (TestCluster cluster = TestCluster.stopped(NodeProcess.JAR, Map.of(), storage);
+    try (TestCluster cluster = stoppedCluster(storage);
         Connection connection = database.connect();
         Statement sql = connection.createStatement()) {
       TestQueue queue = startOldNodes(cluster);
@@ -53,7 +54,7 @@ final class ReleaseLimitIT {
   @Tag("long")
   void anOldNodeThatNoSchemaVersionStopsIsDrained() throws IOException, InterruptedException {
     List<String> storage = TestServer.storage(0, TestMongo.databaseUrl(), "", "");
-    try (TestCluster cluster = TestCluster.stopped(NodeProcess.JAR, Map.of(), storage)) {
+    try (TestCluster cluster = stoppedCluster(storage)) {
       TestQueue queue = startOldNodes(cluster);
       startNewNodeThatWaits(cluster);
       finishWithAFullStop(cluster, queue);
@@ -73,12 +74,19 @@ final class ReleaseLimitIT {
     }
   }
 
+  private static TestCluster stoppedCluster(List<String> storage) throws IOException {
+    List<String> flags = new ArrayList<>(storage);
+    flags.add(TestCluster.LONG_LEASE);
+    return TestCluster.stopped(NodeProcess.JAR, Map.of(), flags);
+  }
+
   /// Leaves the cluster as it is after the first step of a rolling upgrade, with `a` stopped.
   private static TestQueue startOldNodes(TestCluster cluster) {
     List<String> old = List.of("b", "c");
     old.forEach(name -> cluster.startOneOfLevel(name, TOO_OLD));
     old.forEach(cluster::awaitReady);
-    TestQueue queue = cluster.queue(2);
+    TestQueue queue =
+        TestQueue.create(cluster.api(), "orders", info -> info.setRequestedPartitions(3));
     queue.produce("kept");
     return queue;
   }
