@@ -64,8 +64,7 @@ async function runCase({ stages, payload = { total: "5" }, max_attempts = shared
   return counts.writes;
 }
 
-// A stage with a `mode` needs a released SDK. test/recorded resumes what such stages store.
-for (const each of shared.cases.filter(({ stages }) => !stages.some((stage) => stage.mode))) {
+for (const each of shared.cases) {
   test(each.name, async (t) => {
     processWarnings(t);
     const writes = await runCase(each, () => false);
