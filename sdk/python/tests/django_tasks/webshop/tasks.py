@@ -24,7 +24,7 @@ def product_of(order):
 @task(takes_context=True)
 async def describe(context, order):
     product = (await Order.objects.aget(pk=order)).product
-    return [product, context.attempt, context.task_result.id, context.task_result.status]
+    return [product, context.attempt, context.task_result.id, context.task_result.status.value]
 
 
 @task(takes_context=True)
