@@ -34,7 +34,7 @@ def stored_definitions() -> list[Any]:
 
 
 def values() -> list[object]:
-    flow = Flow(tenants={"acme": Tenant()})
+    flow = Flow(tenants={"acme": Tenant(paused=True)})
     return [NewItem({"to": "ada"}), Done(1), Split([send.item("ada")]), flow]
 
 
