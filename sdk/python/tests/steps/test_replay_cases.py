@@ -16,8 +16,6 @@ from querator._transport.blocking_connection import finish
 from querator.testing import Simulation
 
 RULES = json.loads((Path(__file__).parents[4] / "tests/replay.json").read_text("utf-8"))
-# A stage with a `mode` needs a released SDK. tests/recorded resumes what such stages store.
-CASES = [case for case in RULES["cases"] if not any("mode" in stage for stage in case["stages"])]
 STATES = {"waiting_for_signal": "waiting", "delayed": "given_back", "completed": "completed", "dead": "dead"}
 
 
@@ -210,7 +208,7 @@ def run_case(case, style, simulation):
 
 
 @styles
-@pytest.mark.parametrize("case", CASES, ids=lambda case: case["name"])
+@pytest.mark.parametrize("case", RULES["cases"], ids=lambda case: case["name"])
 def test_case(case, style):
     run_case(case, style, Simulation())
     if case.get("crashes", True) and "max_attempts" not in case:
