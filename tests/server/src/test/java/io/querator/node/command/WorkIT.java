@@ -138,6 +138,16 @@ final class WorkIT {
   }
 
   @Test
+  void masksAPasswordInAProgramsError() {
+    user.ok("produce", queue, "postgres://app:hunter2@db/shop");
+
+    Ended ended = user.run(work + "-n 1 -- sh -c", "cat >&2; exit 65").with(3);
+
+    assertThat(ended.out()).doesNotContain("hunter2");
+    awaitDead("exit status 65: postgres://***@db/shop");
+  }
+
+  @Test
   void rejectsAJobWhosePartHasDied() {
     String parts = TestServer.freshName();
     user.ok("queues create", parts);

@@ -548,6 +548,17 @@ final class PushIT {
   }
 
   @Test
+  void masksTheReceiversOwnPasswordInAnError() {
+    receiver.respond(_ -> Response.of(422, "cannot reach postgres://app:hunter2@db/shop"));
+    PushQueue queue = pushing(toPrefix());
+
+    queue.produce(itemOf("acme", "a"));
+
+    assertThat(queue.awaitDead(1).getFirst().getError())
+        .isEqualTo("HTTP 422: cannot reach postgres://***@db/shop");
+  }
+
+  @Test
   void listsTheNewestDeliveriesFirst() {
     PushQueue queue = queue(settings -> settings.setKeep("1h"));
     queue.push(toPrefix());
