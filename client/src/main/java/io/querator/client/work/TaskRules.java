@@ -6,8 +6,8 @@ import io.querator.client.QueratorException;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// The options that decide how values and errors are stored. The package of tasks uses this record;
-/// applications set the options on a task or a [Worker.Builder].
+/// The options that decide how values and errors are stored. The package of tasks uses this record,
+/// which is not part of the API. Applications set the options on a task or a [Worker.Builder].
 ///
 /// @param mapper the application's own mapper, or null for the default
 public record TaskRules(boolean namedZones, boolean failureBody, @Nullable JsonValues mapper) {

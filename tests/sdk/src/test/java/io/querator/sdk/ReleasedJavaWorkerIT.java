@@ -45,7 +45,7 @@ final class ReleasedJavaWorkerIT {
 
     Submitted downgraded = queue.submit(Job.scripted("downgraded", SAGA));
     Submitted limited = queue.submit(Job.scripted("limited", "attempts:card:5", "wait:go"));
-    try (Driver current = queue.with(Sdk.JAVA).worker(strict(Sdk.JAVA.driver()), 1)) {
+    try (Driver current = queue.with(Sdk.JAVA).worker(Sdk.JAVA.driver(), 1)) {
       finish(upgraded);
       finish(caught);
       awaitGo(downgraded);

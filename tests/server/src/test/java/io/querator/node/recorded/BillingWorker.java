@@ -13,10 +13,10 @@ import java.net.URI;
 import java.sql.SQLException;
 import java.time.Duration;
 
-/// A workflow with the strictness of 0.6, whose second step fails with the released SDK. The job
-/// `patient` catches the rejection and waits for a signal, and the job `hasty` dies of it.
+/// A workflow whose second step fails with the released SDK. The job `patient` catches the
+/// rejection and waits for a signal, and the job `hasty` dies of it.
 ///
-/// This class also runs with the client of version 0.6.0, and so may use only what that has.
+/// This class also runs with a released client, and so may use only what that has.
 final class BillingWorker {
   static final String QUEUE = "bills";
 
