@@ -19,7 +19,7 @@ import tools.jackson.databind.json.JsonMapper;
 /// Their steps fail only with the released SDK.
 ///
 /// To record a release, run this class with that release's client first on the class path, and save
-/// its output as `recorded-VERSION.jsonl`. Keep the names of the steps and of [Declined].
+/// its output as `recorded-VERSION.jsonl`. Keep the names of the steps and of the exceptions.
 final class RecordedWorkflows {
   static final String QUEUE = "jobs";
 
@@ -62,6 +62,31 @@ final class RecordedWorkflows {
       super("declined " + amount);
       this.amount = amount;
       this.response = response;
+    }
+  }
+
+  /// Like Spring's `HttpStatusCode`, which is stored as its number.
+  public static final class HttpStatus {
+    private final int value;
+
+    private HttpStatus(int value) {
+      this.value = value;
+    }
+
+    public static HttpStatus valueOf(int value) {
+      return new HttpStatus(value);
+    }
+
+    public int value() {
+      return value;
+    }
+  }
+
+  static final class Refused extends Exception {
+    final HttpStatus status;
+
+    Refused(HttpStatus status) {
+      this.status = status;
     }
   }
 
@@ -180,7 +205,8 @@ final class RecordedWorkflows {
         new NoSuchFileException("a.txt"),
         new UncheckedIOException(new IOException("full")),
         new NullPointerException(),
-        new RetryLater(DAY, "busy"));
+        new RetryLater(DAY, "busy"),
+        new Refused(HttpStatus.valueOf(402)));
   }
 
   private void catchEach(Item<?> item) {
@@ -201,6 +227,7 @@ final class RecordedWorkflows {
         + switch (error) {
           case Declined declined -> declined.amount + " " + declined.response;
           case SQLException sql -> sql.getSQLState() + sql.getErrorCode();
+          case Refused refused -> refused.status.value();
           case NoSuchFileException file -> file.getFile();
           case RetryLater later -> later.ending().delayText();
           default -> "";
