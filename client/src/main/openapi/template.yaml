@@ -573,8 +573,8 @@ calls:
     tag: queues
     summary: Creates or changes a subscription, which copies completed items into another queue.
     description: |
-      The queue must have `keep`, and the caller needs the permission `queue.produce` for `to`. A call that changes nothing, or
-      only `kinds` and `until`, keeps the subscription's place. Any other change starts it again. The call returns when every
+      The queue must have `keep`, and the caller needs the permission `queue.produce` for `to`. A later call can change
+      `kinds` and `until`, and keeps the subscription's place. It is refused if it has another `to` or `since`. The call returns when every
       partition has applied the subscription.
     requests:
       orders: {"queue_name":"events","to":"mail","kinds":["order.*"]}

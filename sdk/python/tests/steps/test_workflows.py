@@ -1,4 +1,5 @@
 from contextlib import suppress
+from datetime import UTC, datetime
 
 import pytest
 
@@ -88,8 +89,9 @@ def test_the_fake_has_results_and_subscriptions():
 
 
 def test_a_warning_of_the_node_is_logged(client, queue, caplog):
-    client.put_queue(queue, topic=True)
-    assert f"'{queue}' is not a topic" in caplog.text
+    client.put_queue(f"{queue}-events", topic=True, keep=60)
+    client.subscribe(f"{queue}-events", to=queue, since=datetime(2020, 1, 1, tzinfo=UTC))
+    assert "kept for only 1m" in caplog.text
 
 
 def test_a_wait_escapes_a_retry_loop():

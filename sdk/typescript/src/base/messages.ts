@@ -1338,6 +1338,7 @@ export interface Subscription {
   kinds?: string[];
   since?: string;
   until?: string;
+  accept_reordering?: boolean;
   copied?: number;
   missed?: number;
   behind_seconds?: number;

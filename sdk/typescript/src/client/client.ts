@@ -205,6 +205,7 @@ export class Client {
   /** Creates a schedule, or replaces the one of that name. A paused schedule stays paused unless you set `paused`. */
   async putSchedule<T>(queue: string, schedule: Schedule<T>): Promise<ScheduleState> {
     const fields = writeSchedule(queue, schedule);
+    // Previous release: its nodes resume a schedule without `keep_paused`.
     return this.#put(typeof fields.paused === "boolean" ? fields : { ...fields, keep_paused: true });
   }
 
@@ -332,7 +333,7 @@ export class Client {
     return listOpenParts(this.#call, queue, id);
   }
 
-  /** Creates a subscription, or replaces the one of that name. Call it at every start. */
+  /** Creates a subscription, or changes the `kinds` and `until` of the one of that name. Call it at every start. */
   async subscribe(queue: string, subscription: Subscription): Promise<void> {
     await this.call("subscriptions.put", writeSubscription(queue, subscription));
   }

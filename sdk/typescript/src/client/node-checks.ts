@@ -76,12 +76,17 @@ export function checkProduce({ items = [], idempotency_key: key = "key" }: Queue
 }
 
 /** Of a cron expression, only the number of fields is checked. Time zones are not checked. */
-export function checkSchedule({ name, cron = "", every, catch_up, overlap = "skip", item = {} }: Schedule): void {
+export function checkSchedule(schedule: Schedule): void {
+  const { name, cron = "", every, time_zone = "", catch_up, overlap = "skip", item = {} } = schedule;
   demand(name?.trim(), "name is invalid; a schedule needs one, such as 'nightly'");
   demand(!cron !== !every, "schedule is invalid; give either 'cron', such as '30 2 * * *', or 'every', such as '5m'");
   demand(
     !cron || cron.trim().startsWith("@") || cron.trim().split(/\s+/).length === CRON_FIELDS,
     "cron is invalid; expected five fields, such as '30 2 * * *'",
+  );
+  demand(
+    !every || ["", "UTC", "Etc/UTC"].includes(time_zone),
+    "time_zone is invalid; 'every' counts from midnight UTC, so for local times use 'cron'",
   );
   for (const [field, text = "1s"] of Object.entries({ every, catch_up })) {
     demand(parseDuration(text) >= 1000, `${field} is invalid; cannot be less than '1s'`);

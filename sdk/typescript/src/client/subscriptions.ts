@@ -13,6 +13,8 @@ export interface Subscription {
   since?: Date;
   /** Only items completed before this time. */
   until?: Date;
+  /** Allows a replay across a change of the number of partitions, which can reorder the items of a group. */
+  acceptReordering?: boolean;
 }
 
 /** A subscription, and how far it has come. */
@@ -27,12 +29,20 @@ export interface SubscriptionState extends Subscription {
   ended: boolean;
 }
 
-const SUBSCRIPTION: OptionNames<Subscription> = { to: true, name: true, kinds: true, since: true, until: true };
+const SUBSCRIPTION: OptionNames<Subscription> = {
+  to: true,
+  name: true,
+  kinds: true,
+  since: true,
+  until: true,
+  acceptReordering: true,
+};
 
 export function writeSubscription(queue: string, subscription: Subscription): Record<string, unknown> {
   checkOptions("a subscription", subscription, SUBSCRIPTION);
   const { to, name = to, kinds, since, until } = subscription;
-  return { queue_name: queue, to, name, kinds, since: since?.toISOString(), until: until?.toISOString() };
+  const fields = { queue_name: queue, to, name, kinds, since: since?.toISOString(), until: until?.toISOString() };
+  return subscription.acceptReordering ? { ...fields, accept_reordering: true } : fields;
 }
 
 export function readSubscription(fields: messages.Subscription): SubscriptionState {

@@ -58,7 +58,7 @@ export class FakeQueue {
     ["schedules.put", (fields) => this.#putSchedule(fields)],
     ["schedules.list", ({ queue_name, pivot }) => ({ items: this.#listSchedules(queue_name, pivot) })],
     ["schedules.delete", (fields) => this.#deleteSchedule(fields) ?? {}],
-    ["subscriptions.put", (fields) => this.#replaceSubscription(fields, [fields])],
+    ["subscriptions.put", (fields) => this.#subscribe(fields)],
     ["subscriptions.delete", (fields) => this.#replaceSubscription(fields, [])],
     [
       "subscriptions.list",
@@ -153,6 +153,21 @@ export class FakeQueue {
     return needsSecret ? { secret: `whsec_${randomBytes(32).toString("base64")}` } : {};
   }
 
+  #subscribe(fields: Fields): object {
+    const { queue_name, name, to, since, kinds = [] } = fields as messages.Subscription;
+    const old: Partial<messages.Subscription> =
+      this.#subscriptions.find((each) => each.queue_name === queue_name && each.name === name) ?? fields;
+    demand(
+      old.to === to && (since === undefined || since === old.since),
+      `subscription is invalid; '${name}' exists with another to or since`,
+    );
+    demand(
+      !kinds.some((kind) => /(^|[./])[#+>]($|[./])|,/.test(kind)),
+      "kinds is invalid; the only wildcard is *, and each kind needs its own entry",
+    );
+    return this.#replaceSubscription(fields, [{ ...fields, since: old.since } as Fields]);
+  }
+
   #replaceSubscription({ queue_name, name }: Fields, replacement: Fields[]): object {
     for (const { to } of replacement) this.#store.checkExists(to);
     const others = this.#subscriptions.filter((each) => each.queue_name !== queue_name || each.name !== name);
@@ -176,9 +191,9 @@ export class FakeQueue {
     return { result: JSON.stringify(after) === JSON.stringify(before) ? "unchanged" : "updated" };
   }
 
-  #putSchedule({ keep_paused, ...schedule }: messages.Schedule): messages.Schedule {
+  #putSchedule({ keep_paused = true, ...schedule }: messages.Schedule): messages.Schedule {
     checkSchedule(schedule);
-    if (this.#deleteSchedule(schedule)?.paused && keep_paused) schedule.paused = true;
+    if (this.#deleteSchedule(schedule)?.paused && keep_paused) schedule.paused ??= true;
     this.#schedules.push(schedule);
     return schedule;
   }

@@ -99,6 +99,7 @@ test("the fake has results and subscriptions", async () => {
 
 nodeTest("a warning of the node becomes a process warning", async ({ client, queue, t }) => {
   const warnings = processWarnings(t);
-  await client.putQueue(queue, { topic: true });
-  await until(() => warnings.join().includes(`'${queue}' is not a topic`));
+  await client.putQueue(`${queue}-events`, { topic: true, keepMs: 60_000 });
+  await client.subscribe(`${queue}-events`, { to: queue, since: new Date(0) });
+  await until(() => warnings.join().includes("kept for only 1m"));
 });

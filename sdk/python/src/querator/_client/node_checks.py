@@ -111,6 +111,10 @@ def check_schedule(fields: Json) -> None:
         not cron or cron.strip().startswith("@") or len(cron.split()) == _CRON_FIELDS,
         "cron is invalid; expected five fields, such as '30 2 * * *'",
     )
+    require(
+        "every" not in fields or fields.get("time_zone", "") in {"", "UTC", "Etc/UTC"},
+        "time_zone is invalid; 'every' counts from midnight UTC, so for local times use 'cron'",
+    )
     for name in ("every", "catch_up"):
         require(parse(fields.get(name, "1s")) >= 1, f"{name} is invalid; cannot be less than '1s'")
     require(

@@ -95,6 +95,7 @@ async def put_fields(call: MakeCall, queue: str, schedule: Schedule) -> Json:
     """Returns the schedule as the node has stored it."""
     fields = _write_schedule(queue, schedule)
     if schedule.paused is None:
+        # Previous release: its nodes resume a schedule without this.
         fields["keep_paused"] = True
     return await call("schedules.put", fields)
 

@@ -3,6 +3,7 @@
 import base64
 import json
 import os
+import re
 import uuid
 from collections.abc import Callable, Mapping
 from datetime import datetime
@@ -185,7 +186,18 @@ class FakeQueue(httpx.AsyncBaseTransport, httpx.BaseTransport):
 
     def _subscribe(self, queue: str, fields: Json) -> Json:
         self._jobs.require_queue(fields["to"])
-        self._subscriptions.setdefault(queue, {})[fields["name"]] = fields
+        subscriptions = self._subscriptions.setdefault(queue, {})
+        old = subscriptions.get(fields["name"], fields)
+        start = {name: old[name] for name in ("to", "since") if name in old}
+        require(
+            all(start.get(name) == fields[name] for name in ("to", "since") if name in fields),
+            f"subscription is invalid; '{fields['name']}' exists with another to or since",
+        )
+        require(
+            not any(re.search(r"(^|[./])[#+>]($|[./])|,", kind) for kind in fields.get("kinds", ())),
+            "kinds is invalid; the only wildcard is *, and each kind needs its own entry",
+        )
+        subscriptions[fields["name"]] = fields | start
         return {}
 
     def _list_subscriptions(self, queue: str, _: Json) -> Json:
@@ -198,7 +210,8 @@ class FakeQueue(httpx.AsyncBaseTransport, httpx.BaseTransport):
     def _put_schedule(self, queue: str, fields: Json) -> Json:
         check_schedule(fields)
         schedules = self._schedules.setdefault(queue, {})
-        if fields.pop("keep_paused", False) and schedules.get(fields["name"], {}).get("paused"):
+        keeps_pause = fields.pop("keep_paused", True) and "paused" not in fields
+        if keeps_pause and schedules.get(fields["name"], {}).get("paused"):
             fields["paused"] = True
         schedules[fields["name"]] = fields
         return fields

@@ -396,7 +396,10 @@ public final class QueratorClient implements AutoCloseable {
   public Schedule putSchedule(Schedule request) {
     return call(
         Call.SCHEDULES_PUT,
-        request.hasPaused() ? request : request.toBuilder().setKeepPaused(true).build());
+        // Previous release: its nodes resume a schedule without this field.
+        request.hasPaused() || request.hasKeepPaused()
+            ? request
+            : request.toBuilder().setKeepPaused(true).build());
   }
 
   /// Lists the schedules of a queue by name.

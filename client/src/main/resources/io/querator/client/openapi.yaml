@@ -996,8 +996,8 @@ paths:
       operationId: subscriptionsPut
       summary: Creates or changes a subscription, which copies completed items into another queue.
       description: |
-        The queue must have `keep`, and the caller needs the permission `queue.produce` for `to`. A call that changes nothing, or
-        only `kinds` and `until`, keeps the subscription's place. Any other change starts it again. The call returns when every
+        The queue must have `keep`, and the caller needs the permission `queue.produce` for `to`. A later call can change
+        `kinds` and `until`, and keeps the subscription's place. It is refused if it has another `to` or `since`. The call returns when every
         partition has applied the subscription.
       x-body-max-bytes: 256000
       x-body-max-text: 250.0KiB
@@ -7075,7 +7075,7 @@ components:
       additionalProperties: false
       properties:
         code:
-          description: One of `paused`, `storage_away`, `not_served`, `counting`, `no_consumer`, `busy`, `leased`, `failing`, `retrying`, `scheduled`, `dying` (moving to the dead-letter queue), `no_items`, `draining`, `schedule_missed`, `schedule_skipped`, `queue_limit`, `tenant_paused`, `tenant_limit`, `group`, `too_many_holds`, `held_back`, `outbox_held` and `outbox_refused`. For callers with the permission `system.health`, it can be the `kind` of a finding about the queue. If workers keep releasing the same items, it can be `given_back`. The records of the SDKs give `unreadable`, `steps_failing`, `step_failed`, `step_response`, `step_continued` and `step_unreached`. While a node is short of memory, it can be `waiting_for_memory`. If a node has the setting `hold`, it can be `on_hold`. After a release with `hold`, it can be `deliveries_held`. With `strict_order`, it can be `group_blocked`. With push delivery, it can be `endpoint_resting`, `endpoint_failing`, `in_flight`, `push_stalled` or `not_pushed`. Other work without progress has `subscription_stalled`, `transfer_stalled` or `outbox_stalled`. With `keep`, it can be `topic`, `behind`, `subscription_paused`, `subscription_ended`, `subscription_missed` or `subscription_suspect`. If a subscription waits for a queue that has no workers, it can be `source_not_topic`. With workflows, it can be `waiting_for_parts`, `waiting_for_signal`, `sleeping`, `join_blocked` or `schedule_blocked`. For an item, it can also be `waiting`, `redriven`, `gone`, `completed`, `died`, `cancelling`, `cancelled`, `was_redriven`, `split` (waiting for parts), `parts`, or the `obstacle` of a part. Later versions may add codes.
+          description: One of `paused`, `storage_away`, `not_served`, `counting`, `no_consumer`, `busy`, `leased`, `failing`, `retrying`, `scheduled`, `dying` (moving to the dead-letter queue), `no_items`, `draining`, `schedule_missed`, `schedule_skipped`, `queue_limit`, `tenant_paused`, `tenant_limit`, `group`, `too_many_holds`, `held_back`, `outbox_held` and `outbox_refused`. For callers with the permission `system.health`, it can be the `kind` of a finding about the queue. If workers keep releasing the same items, it can be `given_back`. The records of the SDKs give `unreadable`, `steps_failing`, `step_failed`, `step_response`, `step_continued` and `step_unreached`. While a node is short of memory, it can be `waiting_for_memory`. If a node has the setting `hold`, it can be `on_hold`. After a release with `hold`, it can be `deliveries_held`. With `strict_order`, it can be `group_blocked`. With push delivery, it can be `endpoint_resting`, `endpoint_failing`, `in_flight`, `push_stalled` or `not_pushed`. Other work without progress has `subscription_stalled`, `transfer_stalled` or `outbox_stalled`. With `keep`, it can be `topic`, `behind`, `subscription_paused`, `subscription_ended` or `subscription_suspect`. If a subscription waits for a queue that has no workers, it can be `source_not_topic`. With workflows, it can be `waiting_for_parts`, `waiting_for_signal`, `sleeping`, `join_blocked` or `schedule_blocked`. For an item, it can also be `waiting`, `redriven`, `gone`, `completed`, `died`, `cancelling`, `cancelled`, `was_redriven`, `split` (waiting for parts), `parts`, or the `obstacle` of a part. Later versions may add codes.
           type: string
           x-protobuf-name: code
           x-protobuf-number: 1
@@ -7222,7 +7222,7 @@ components:
           x-protobuf-number: 4
           x-protobuf-type: string
         time_zone:
-          description: The time zone of `cron`, such as `Europe/Berlin`. Defaults to `UTC`.
+          description: The time zone of `cron`, such as `Europe/Berlin`. Defaults to `UTC`, which is the only zone that `every` allows.
           type: string
           x-protobuf-name: timeZone
           x-protobuf-number: 5
@@ -7254,7 +7254,7 @@ components:
           x-protobuf-number: 9
           x-protobuf-type: string
         paused:
-          description: Whether the schedule is paused. A put without this field resumes the schedule, unless `keep_paused` is set.
+          description: Whether the schedule is paused. A put without this field leaves that as it is.
           type: boolean
           x-protobuf-name: paused
           x-protobuf-number: 10
@@ -7307,7 +7307,7 @@ components:
           x-protobuf-number: 25
           x-protobuf-type: google.protobuf.Timestamp
         keep_paused:
-          description: Only in requests. If `paused` is absent, a schedule that is paused stays paused.
+          description: Only in requests. With false, a put without `paused` resumes the schedule. Defaults to true.
           type: boolean
           x-protobuf-name: keepPaused
           x-protobuf-number: 100
@@ -11040,7 +11040,7 @@ components:
           x-protobuf-number: 4
           x-protobuf-type: repeated string
         since:
-          description: Copies the items that were completed at or after this time. Defaults to the time of the call.
+          description: Copies the items that were completed at or after this time. Defaults to the time of the first call.
           type: string
           format: date-time
           x-protobuf-name: since
@@ -11061,7 +11061,7 @@ components:
           x-protobuf-number: 20
           x-protobuf-type: int32
         missed:
-          description: Matching items that `keep` removed before they were copied.
+          description: Matching items that a node of 0.8.0 or earlier removed before they were copied.
           type: integer
           format: int32
           readOnly: true
@@ -11082,6 +11082,12 @@ components:
           readOnly: true
           x-protobuf-name: ended
           x-protobuf-number: 23
+          x-protobuf-type: bool
+        accept_reordering:
+          description: Only in requests. Allows a replay across a change of the number of partitions, which can reorder a group's items.
+          type: boolean
+          x-protobuf-name: acceptReordering
+          x-protobuf-number: 840
           x-protobuf-type: bool
     SubscriptionsDeleteRequest:
       type: object

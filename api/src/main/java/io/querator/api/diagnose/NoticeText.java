@@ -115,7 +115,7 @@ record NoticeText(String title, String advice) {
       case BEHIND ->
           new NoticeText(
               "A subscription of " + name + " is behind",
-              "Check that its queue accepts items, or keep items for longer.");
+              "The table grows, because items stay until they are copied. Check that its queue accepts items.");
       case PAUSED -> new NoticeText(name + " is paused", "It stays paused until you resume it.");
     };
   }

@@ -31,19 +31,10 @@ record SubscriptionReasons(Queues queues, ServedQueue queue, QueueCondition cond
           Reasons.reason(
               "behind",
               0,
-              "A subscription is %s behind, and items are kept for %s."
+              "A subscription is %s behind. Items stay until it has copied them, even beyond the keep of %s, so the table grows."
                   .formatted(
                       Words.time(Micros.duration(stats.behindMicros())), Words.time(rule.keep())),
-              "Find it with subscriptions.list. Resume its queue or raise keep before it misses items."));
-    }
-    if (stats.missed() > 0 && !rule.subscriptions().isEmpty()) {
-      answer.addReasons(
-          Reasons.reason(
-              "subscription_missed",
-              stats.missed(),
-              "Subscriptions have missed at least %s that expired before being copied."
-                  .formatted(Words.count(stats.missed(), "item")),
-              "subscriptions.list shows which ones. Raise keep to give them more time."));
+              "Find it with subscriptions.list. Make its queue accept items, or delete the subscription."));
     }
     rule.subscriptions().stream()
         .flatMap(one -> of(one).stream())

@@ -12,11 +12,6 @@ final class IgnoredSettings {
 
   static List<String> of(QueueInfo request, QueueRecord queue) {
     List<String> warnings = new ArrayList<>();
-    if (request.getTopic() && !queue.definition().keeping().topic()) {
-      warnings.add(
-          "'%s' is not a topic, and an existing queue cannot become one. Delete it and create it again, or use another name."
-              .formatted(queue.name()));
-    }
     if (!request.getNamespace().isEmpty() && !request.getNamespace().equals(queue.namespace())) {
       warnings.add(
           "'%s' stays in the namespace '%s', because a queue cannot move. Create a new queue instead."

@@ -62,9 +62,7 @@ final class PutQueueHandler implements CallHandler<QueuesPutRequest, QueuesPutRe
     // node.
     QueueRecord queue = queues.existing(name, access).record();
     checkMayExist(request, queue);
-    return update(declaration, access).toBuilder()
-        .addAllWarnings(IgnoredSettings.of(fresh, queue))
-        .build();
+    return update(declaration, access);
   }
 
   /// Makes the checks of [#handle], and changes only `draft`.
@@ -83,10 +81,6 @@ final class PutQueueHandler implements CallHandler<QueuesPutRequest, QueuesPutRe
     }
     access.check(stored.namespace(), name);
     checkMayExist(request, stored);
-    List<String> ignored = IgnoredSettings.of(fresh, stored);
-    if (!ignored.isEmpty()) {
-      throw Refusals.invalid("topic is invalid; " + ignored.getFirst());
-    }
     return checkChange(stored, declaration, access, draft::find)
         .map(change -> plan(name, stored.namespace(), change, draft, access))
         .orElse(Changes.UNCHANGED);
@@ -128,6 +122,7 @@ final class PutQueueHandler implements CallHandler<QueuesPutRequest, QueuesPutRe
     if (request.getCreateOnly() || elsewhere) {
       throw Refusals.exists(queue.name());
     }
+    QueueChecks.staysWhatItIs(request.getTopic(), queue);
   }
 
   /// @return false if another call has created the queue meanwhile

@@ -220,4 +220,13 @@ public record QueueChecks(NodeService service) {
             + " queues.create requires all three, and queues.put has defaults for them";
     return Refusals.invalidField(message, field, advice);
   }
+
+  /// The subscribers of an ordinary queue would get nothing until a worker completes its items.
+  static void staysWhatItIs(boolean wantsTopic, QueueRecord queue) {
+    if (wantsTopic && !queue.definition().keeping().topic()) {
+      throw Refusals.invalid(
+          "topic is invalid; '%s' is not a topic, and an existing queue cannot become one: delete it and create it again, or use another name"
+              .formatted(queue.name()));
+    }
+  }
 }

@@ -85,7 +85,9 @@ final class SubscriptionHandlers {
     Subscription wanted =
         SubscriptionFields.of(
             request, target.record(), random.nextLong(), service.calendar().instant());
-    recordOldEnd(queue, wanted, request, context);
+    // Previous release: its nodes do not know this field, and owners do not need it.
+    var forOwners = request.toBuilder().clearAcceptReordering().build();
+    recordOldEnd(queue, wanted, forOwners, context);
     AtomicReference<Subscription> stored = new AtomicReference<>(wanted);
     AtomicReference<@Nullable Subscription> old = new AtomicReference<>();
     DefinitionResult result =
@@ -96,7 +98,7 @@ final class SubscriptionHandlers {
             (record, all) -> {
               KeepFields.checkKeeps(record.name(), record.definition().keeping());
               old.set(all.get(wanted.name()));
-              put(wanted, all, record, context.access());
+              put(wanted, all, record, request.getAcceptReordering());
               stored.set(requireNonNull(all.get(wanted.name())));
             });
     if (result == DefinitionResult.UNCHANGED) {
@@ -106,7 +108,7 @@ final class SubscriptionHandlers {
     Reply reply = Refusals.changed(queue.name(), result, "");
     Subscription changed = requireNonNull(stored.get());
     if (!changed.applied()) {
-      applyEverywhere(queue, request, context);
+      applyEverywhere(queue, forOwners, context);
     }
     SubscriptionWarnings warnings =
         new SubscriptionWarnings(service.queues(), queue, service.calendar().instant());
@@ -127,7 +129,7 @@ final class SubscriptionHandlers {
         .filter(one -> draft.find(one.to()) != null)
         .forEach(one -> all.put(one.name(), one));
     Subscription old = all.get(wanted.name());
-    put(wanted, all, queue, access);
+    put(wanted, all, queue, request.getAcceptReordering());
     QueueRecord after =
         draft.put(
             queue.name(),
@@ -220,18 +222,17 @@ final class SubscriptionHandlers {
   }
 
   private void put(
-      Subscription wanted, Map<String, Subscription> all, QueueRecord queue, CallAccess access) {
+      Subscription wanted,
+      Map<String, Subscription> all,
+      QueueRecord queue,
+      boolean acceptsReordering) {
     Subscription old = all.get(wanted.name());
-    if (old != null && old.hasSameStart(wanted)) {
-      all.put(old.name(), old.continuedAs(wanted));
-      return;
-    }
-    if (old != null) {
-      checkMayDelete(old, queue, access);
-    } else if (all.size() >= Limits.SUBSCRIPTIONS_MAX) {
+    new SubscriptionChecks(queue, service.calendar().instant())
+        .check(old, wanted, acceptsReordering);
+    if (old == null && all.size() >= Limits.SUBSCRIPTIONS_MAX) {
       throw Refusals.invalid("subscription is invalid; a queue can have at most 100");
     }
-    all.put(wanted.name(), wanted);
+    all.put(wanted.name(), old == null ? wanted : old.continuedAs(wanted));
   }
 
   private Reply delete(SubscriptionsDeleteRequest request, RequestContext context) {

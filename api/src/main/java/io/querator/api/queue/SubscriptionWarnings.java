@@ -17,7 +17,6 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Function;
-import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /// Finds subscriptions that are valid, but probably do not do what their author intended.
@@ -26,9 +25,6 @@ import org.jspecify.annotations.Nullable;
 /// @param source the queue whose items are copied
 public record SubscriptionWarnings(
     Function<String, @Nullable QueueRecord> queues, QueueRecord source, Instant now) {
-  /// The wildcards of RabbitMQ, MQTT and NATS, and a list that was given as one pattern.
-  private static final Pattern FOREIGN_SYNTAX = Pattern.compile("(^|[./])[#+>]($|[./])|,");
-
   /// A replay of exactly the retention period starts slightly too early, and gets no warning.
   private static final Duration SINCE_TOLERANCE = Duration.ofSeconds(30);
 
@@ -47,19 +43,11 @@ public record SubscriptionWarnings(
   /// Returns the warnings for the response of `subscriptions.put`.
   ///
   /// @param old the subscription that had the same name before the call
-  /// @param wanted the subscription after the call, which has the id of `old` if it continues it
+  /// @param wanted the subscription after the call
   List<String> ofPut(@Nullable Subscription old, Subscription wanted) {
     List<String> warnings = new ArrayList<>();
-    if (old == null || old.id() != wanted.id() || !old.hasSameStart(wanted)) {
-      if (old != null) {
-        warnings.add(
-            about(
-                wanted,
-                "has replaced one with the same name but another to or since. The old subscription"
-                    + " copies nothing more, not even the items that it was behind with. To have both, give them different names."));
-      }
+    if (old == null) {
       period(wanted).ifPresent(warnings::add);
-      reordering(wanted, wanted.since()).ifPresent(warnings::add);
     } else if (losesKinds(old, wanted)) {
       warnings.add(
           about(
@@ -69,9 +57,8 @@ public record SubscriptionWarnings(
                       old.kinds().isEmpty() ? "all kinds" : "the kinds " + old.kinds(),
                       wanted.kinds())));
     }
-    if (old != null && old.id() == wanted.id() && old.isEndChangedBy(wanted)) {
+    if (old != null && old.isEndChangedBy(wanted)) {
       changedEnd(old, wanted).ifPresent(warnings::add);
-      reordering(wanted, old.until()).ifPresent(warnings::add);
     }
     warnings.addAll(of(wanted));
     return warnings;
@@ -83,7 +70,7 @@ public record SubscriptionWarnings(
       return Optional.of(
           about(
               wanted,
-              "had ended at %s, and continues from there with the items that are still kept (for %s). To skip them, give a since."
+              "had ended at %s, and continues from there with the items that are still kept (for %s). To skip them, delete it and subscribe again."
                   .formatted(
                       oldEnd.truncatedTo(ChronoUnit.SECONDS),
                       GoDuration.format(source.definition().keeping().keep()))));
@@ -119,31 +106,11 @@ public record SubscriptionWarnings(
     return Optional.empty();
   }
 
-  /// Each partition copies its own kept items, and a group that has moved has some in two of them.
-  ///
-  /// @param from the time from which the subscription copies items, or null for now
-  private Optional<String> reordering(Subscription subscription, @Nullable Instant from) {
-    Instant change = source.repartitionedAt();
-    boolean spansChange =
-        from != null
-            && from.isBefore(change)
-            && !subscription.isOver(change)
-            && change.isAfter(source.createdAt())
-            && change.isAfter(now.minus(source.definition().keeping().keep()));
-    return spansChange
-        ? Optional.of(
-            about(
-                subscription,
-                "replays items from before %s, when the number of partitions changed. If a group has items from before and after that time, they can arrive out of order."
-                    .formatted(change.truncatedTo(ChronoUnit.SECONDS))))
-        : Optional.empty();
-  }
-
   /// Returns the warnings that apply for as long as the subscription exists.
   public List<String> of(Subscription subscription) {
     List<String> warnings = new ArrayList<>();
     subscription.kinds().stream()
-        .filter(FOREIGN_SYNTAX.asPredicate())
+        .filter(SubscriptionChecks.FOREIGN_SYNTAX.asPredicate())
         .findFirst()
         .ifPresent(kind ->
             warnings.add(

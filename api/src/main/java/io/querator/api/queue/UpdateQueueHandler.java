@@ -23,6 +23,7 @@ record UpdateQueueHandler(QueueLookup queues, DefinitionChanges changes)
     String name = info.getQueueName();
     QueueChecks.syntax(info);
     QueueRecord queue = queues.existing(name, context.access()).record();
+    QueueChecks.staysWhatItIs(info.getTopic(), queue);
     Function<QueueRecord, QueueInfo> request =
         Objects.requireNonNullElse(context.queueEdit(), _ -> info);
     DefinitionChanges.Stored stored =

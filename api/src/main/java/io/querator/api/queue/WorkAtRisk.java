@@ -1,5 +1,6 @@
 package io.querator.api.queue;
 
+import io.querator.api.Refusals;
 import io.querator.client.GoDuration;
 import io.querator.queue.PendingWork;
 import io.querator.queue.chain.ChainStats;
@@ -7,7 +8,6 @@ import io.querator.service.NodeService;
 import io.querator.service.ServedQueue;
 import io.querator.service.stats.PartitionReport;
 import io.querator.service.stats.QueueStats;
-import io.querator.storage.Micros;
 import io.querator.storage.catalog.DeadLetterRule;
 import io.querator.storage.catalog.FlowLimit;
 import io.querator.storage.catalog.QueueDefinition;
@@ -15,8 +15,8 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 
-/// Warns about the changes of a queue that are valid, but lose, stop or reorder work that it has
-/// now. The statistics are collected only for such a change, which blocks.
+/// Refuses a change of a queue that would reorder the work that it has now, and warns about one
+/// that loses or stops some. The statistics are collected only for such a change, which blocks.
 record WorkAtRisk(NodeService service) {
   /// Must be called before the change is stored, which may delete the items in question.
   List<String> ofChange(String name, QueueDefinition before, QueueDefinition after) {
@@ -28,11 +28,6 @@ record WorkAtRisk(NodeService service) {
     Duration keep = after.keeping().keep();
     if (keep.compareTo(before.keeping().keep()) < 0) {
       ChainStats stats = service.stats().ofOwners(queue).chains();
-      if (stats.behindMicros() > Micros.of(keep)) {
-        warnings.add(
-            "A subscription of '%s' has not yet copied some items that are older than the new keep. It never copies them, because they are deleted."
-                .formatted(name));
-      }
       ServedQueue dead = service.queues().find(after.deadQueue());
       if (stats.kept() > 0 && dead != null && service.stats().ofOwners(dead).waiting() > 0) {
         warnings.add(lostProgress(name, after.deadQueue(), keep));
@@ -63,20 +58,22 @@ record WorkAtRisk(NodeService service) {
           "Without strict_order, the items of '%s' that have a group can die again, and later items then overtake them. Those that have waited longer than expire_timeout expire now."
               .formatted(name));
     }
-    if (after.partitions() != before.partitions() && mayHaveKeptItems(queue)) {
-      warnings.add(
-          "The kept items of '%s' stay in their partitions, but their groups may move to others. A subscription that is behind now, or that later replays items from before this change, can get the items of a group out of order."
+    if (after.partitions() != before.partitions() && mayHaveUncopiedItems(queue)) {
+      throw Refusals.invalid(
+          "partitions is invalid; a subscription of '%s' is behind, and could get a group's items out of order: pause the producers, and repeat the change when it has caught up"
               .formatted(name));
     }
     return warnings;
   }
 
-  private boolean mayHaveKeptItems(ServedQueue queue) {
-    if (!queue.settings().keeping().keeps()) {
+  /// Kept items stay in their partitions, while their groups may move to others.
+  private boolean mayHaveUncopiedItems(ServedQueue queue) {
+    if (SubscriptionChanges.current(service, queue.record()).isEmpty()) {
       return false;
     }
     QueueStats stats = service.stats().ofOwners(queue);
-    return stats.chains().kept() > 0
+    return stats.chains().behindMicros() > 0
+        || stats.chains().outgoing() > 0
         || (queue.settings().keeping().topic() && stats.waiting() > 0)
         || stats.partitions().stream().filter(PartitionReport::served).count()
             < queue.partitions().size();

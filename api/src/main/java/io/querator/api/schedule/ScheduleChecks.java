@@ -23,12 +23,16 @@ import java.time.Duration;
 import java.time.Instant;
 import java.time.ZoneOffset;
 import java.time.temporal.ChronoUnit;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.Supplier;
 
 /// Validates the schedule in a request, and converts it to a definition.
 public final class ScheduleChecks {
   private static final int CRON_BYTES_MAX = 500;
   private static final int NOTE_BYTES_MAX = 2_000;
   private static final Duration TIME_MIN = Duration.ofSeconds(1);
+  private static final Set<String> UTC = Set.of("UTC", "Etc/UTC");
   private static final Duration CATCH_UP = Duration.ofHours(1);
 
   /// The longest interval between two leap days, in years.
@@ -56,6 +60,24 @@ public final class ScheduleChecks {
         stored("jitter", given.getJitter()),
         given.getPaused(),
         text("note", given.getNote(), NOTE_BYTES_MAX));
+  }
+
+  /// Whether a put leaves the pause of a stored schedule as it is.
+  static boolean keepsPause(Schedule given) {
+    return !given.hasPaused() && (!given.hasKeepPaused() || given.getKeepPaused());
+  }
+
+  /// Refuses an interval with a time zone, which would have no effect, unless it is stored already.
+  ///
+  /// @param stored returns the schedule that has the same name
+  static void checkZone(ScheduleDefinition wanted, Supplier<Optional<ScheduleDefinition>> stored) {
+    Timing timing = wanted.timing();
+    if (!timing.every().isZero()
+        && !UTC.contains(timing.timeZone())
+        && stored.get().map(ScheduleDefinition::timing).filter(timing::equals).isEmpty()) {
+      throw Refusals.invalid(
+          "time_zone is invalid; 'every' counts from midnight UTC, so for local times use 'cron', such as '0 0 * * *'");
+    }
   }
 
   private static Timing timing(Schedule given, Instant now) {

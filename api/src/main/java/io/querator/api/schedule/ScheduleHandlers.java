@@ -34,6 +34,7 @@ import io.querator.storage.catalog.QueueRecord;
 import io.querator.storage.state.ScheduleDefinition;
 import java.time.Duration;
 import java.util.List;
+import java.util.Optional;
 import java.util.function.Supplier;
 
 /// Handles `schedules.put`, `schedules.list`, `schedules.delete` and `schedules.run`. The owner of
@@ -66,20 +67,27 @@ public record ScheduleHandlers(
       return setPaused(request, queue, context);
     }
     ScheduleDefinition definition = checked(request, queue.record(), context.access());
-    boolean keepPaused = request.getKeepPaused() && !request.hasPaused();
+    boolean keepPaused = ScheduleChecks.keepsPause(request);
 
     OwnerCall owner = new OwnerCall(queue, context, TIMEOUT);
     return owner.route(
         Call.SCHEDULES_PUT,
-        request,
-        () ->
-            owner
-                .ask(new CronRequest.Put(definition, keepPaused))
-                .map(stored -> ScheduleMessages.of(queue.name(), stored))
-                .orElseThrow(ScheduleHandlers::noRoom)
-                .toBuilder()
-                .addAllWarnings(ScheduleWarnings.of(request, definition.timing().every()))
-                .build());
+        // Previous release: its nodes resume a schedule unless the request says otherwise.
+        request.toBuilder().setKeepPaused(keepPaused).build(),
+        () -> {
+          ScheduleChecks.checkZone(definition, () -> find(owner, definition.name()));
+          return owner
+              .ask(new CronRequest.Put(definition, keepPaused))
+              .map(stored -> ScheduleMessages.of(queue.name(), stored))
+              .orElseThrow(ScheduleHandlers::noRoom);
+        });
+  }
+
+  private static Optional<ScheduleDefinition> find(OwnerCall owner, String name) {
+    return owner.ask(new CronRequest.Page(name, 1, false, false)).stream()
+        .map(stored -> stored.definition())
+        .filter(one -> one.name().equals(name))
+        .findFirst();
   }
 
   private Schedule setPaused(Schedule request, ServedQueue queue, RequestContext context) {

@@ -17,6 +17,7 @@ import java.time.Instant;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.function.Function;
 import java.util.function.Predicate;
@@ -49,7 +50,8 @@ final class SchedulePlanner implements Planner<Schedule> {
     }
     ScheduleDefinition old = schedules.get(request.getName());
     ScheduleDefinition wanted = handlers.checked(withStoredUrl(request, old), queue, access);
-    if (old != null && request.getKeepPaused() && !request.hasPaused()) {
+    ScheduleChecks.checkZone(wanted, () -> Optional.ofNullable(old));
+    if (old != null && ScheduleChecks.keepsPause(request)) {
       wanted = wanted.withPaused(old.paused());
     }
     long total = bytes + wanted.sizeBytes() - (old == null ? 0 : old.sizeBytes());
@@ -60,9 +62,7 @@ final class SchedulePlanner implements Planner<Schedule> {
     PlannedChange change = compare(old, wanted, request);
     bytes = total;
     schedules.put(wanted.name(), wanted);
-    return change.toBuilder()
-        .addAllWarnings(ScheduleWarnings.of(request, wanted.timing().every()))
-        .build();
+    return change;
   }
 
   /// A hidden `push-url` would not pass the check against the queue's push settings.

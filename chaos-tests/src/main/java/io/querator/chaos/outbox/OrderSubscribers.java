@@ -84,7 +84,8 @@ final class OrderSubscribers implements OrderConsumers {
   private void subscribeAfter(Duration delay) throws InterruptedException {
     Thread.sleep(delay); // The replay needs past events.
     long past = Instant.now().minus(RETENTION).getEpochSecond();
-    subscribe(to(REPLAYED).setSince(Timestamp.newBuilder().setSeconds(past)));
+    subscribe(
+        to(REPLAYED).setSince(Timestamp.newBuilder().setSeconds(past)).setAcceptReordering(true));
     since.put(REPLAYED, 0L);
     subscribe(to(LATE));
     since.put(LATE, operator.clock().getAsLong());

@@ -40,9 +40,20 @@ final class SubscriptionOptions {
   @Option(names = "--until", paramLabel = "TIME", description = "only items completed before then")
   private @Nullable String until;
 
+  @Option(
+      names = "--accept-reordering",
+      description =
+          "allow a replay across a change of the number of partitions, which can reorder a group's items")
+  private boolean acceptReordering;
+
   Subscription.Builder subscription(String queue) {
     Subscription.Builder subscription =
-        Subscription.newBuilder().setQueueName(queue).setTo(to).setName(name).addAllKinds(kinds);
+        Subscription.newBuilder()
+            .setQueueName(queue)
+            .setTo(to)
+            .setName(name)
+            .addAllKinds(kinds)
+            .setAcceptReordering(acceptReordering);
     if (since != null) {
       subscription.setSince(time(since));
     }

@@ -65,8 +65,14 @@ final class FakeCalls implements LocalCalls {
     on(
         Call.SCHEDULES_PUT,
         schedule -> {
-          schedules(schedule.getQueueName()).put(schedule.getName(), schedule);
-          return schedule;
+          return schedules(schedule.getQueueName())
+              .merge(
+                  schedule.getName(),
+                  schedule,
+                  (old, wanted) ->
+                      wanted.hasPaused() || !old.getPaused()
+                          ? wanted
+                          : wanted.toBuilder().setPaused(true).build());
         });
     on(
         Call.SCHEDULES_DELETE,

@@ -2,7 +2,7 @@
 // Which queues get copies of the items that this queue completes?
 import { html, nothing } from '../lit-html.js';
 import { call } from '../data/api.js';
-import { ask, field, text } from '../dialogs/dialog.js';
+import { ask, field, text, tick } from '../dialogs/dialog.js';
 import { count, duration, number, rate, span } from './format.js';
 import { figure } from './widgets.js';
 import { may } from '../data/permissions.js';
@@ -17,14 +17,16 @@ export const keeps = ({ keep = '0s' }) => keep !== '0s';
 /** @param {QueueInfo} info */
 function replay({ queue_name: queue, keep = '' }) {
   const values = { to: '', hours: '24', kinds: '' };
+  const order = { any: false };
   const now = new Date();
   const since = () => new Date(now.getTime() - Number(values.hours) * 3_600_000).toJSON();
-  const request = () => ({ queue_name: queue, name: `replay-${now.getTime()}`, to: values.to, kinds: values.kinds.split(/[ ,]+/).filter(Boolean), since: since(), until: now.toJSON() });
+  const request = () => ({ queue_name: queue, name: `replay-${now.getTime()}`, to: values.to, kinds: values.kinds.split(/[ ,]+/).filter(Boolean), since: since(), until: now.toJSON(), accept_reordering: order.any || undefined });
   ask({
     title: `Replay the kept items of ${queue}?`,
     body: () => html`${field('to', 'Into', text(values, 'to', { required: true }), 'the queue that gets the copies')}
       ${field('hours', 'Hours', text(values, 'hours', { required: true }), `how far to go back; items are kept for ${duration(keep)}`)}
-      ${field('kinds', 'Kinds', text(values, 'kinds', { placeholder: 'all' }), 'such as order.*')}`,
+      ${field('kinds', 'Kinds', text(values, 'kinds', { placeholder: 'all' }), 'such as order.*')}
+      ${tick(order, 'any', 'Accept that groups are reordered if the number of partitions has changed')}`,
     button: () => 'Replay',
     ready: () => Number(values.hours) > 0 && Boolean(since()),
     request: () => ['subscriptions.put', request()],

@@ -33,10 +33,6 @@ enum Count {
       "queue_items_copied",
       "Items that subscriptions have copied.",
       stats -> stats.chains().copied()),
-  MISSED(
-      "queue_items_missed",
-      "Kept items that were deleted before a subscription could copy them.",
-      stats -> stats.chains().missed()),
   SKIPPED_RUNS(
       "queue_schedule_runs_skipped",
       "Runs of schedules that added no item, because an earlier one was not done.",
@@ -62,11 +58,7 @@ enum Count {
 
   /// Whether it counts work that was given up, of which a single case may be worth an alert.
   boolean isFailure() {
-    return this == EXPIRED
-        || this == DEAD
-        || this == DROPPED
-        || this == MISSED
-        || this == SKIPPED_RUNS;
+    return this == EXPIRED || this == DEAD || this == DROPPED || this == SKIPPED_RUNS;
   }
 
   long of(PartitionStats stats) {

@@ -36,7 +36,7 @@ record Urgency(State state, int magnitude) implements Comparable<Urgency> {
   /// @param now microseconds since 1970
   static Urgency of(QueueReading queue, Counts increase, long now) {
     Level level = Level.of(queue);
-    long lost = increase.get(Count.DROPPED) + increase.get(Count.MISSED);
+    long lost = increase.get(Count.DROPPED);
     if (lost > 0) {
       return of(State.LOSING_ITEMS, lost);
     }

@@ -80,7 +80,6 @@ final class StatsCodec {
         .setKept(stats.chains().kept())
         .setOutgoing(stats.chains().outgoing())
         .setWaitsFor(stats.chains().waitsFor())
-        .setMissed(stats.chains().missed())
         .setBehind(stats.chains().behindMicros())
         .setPendingKind(PENDING_KINDS.of(stats.pending().kind()))
         .setPendingName(stats.pending().name())
@@ -163,7 +162,6 @@ final class StatsCodec {
             message.getWaitsFor(),
             0,
             message.getCancelled(),
-            message.getMissed(),
             message.getBehind(),
             JoinCodec.stats(message.getSuspended())),
         pending(message, now));

@@ -19,13 +19,13 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/// The metrics of kept, outgoing, copied and missed items show what a partition has done.
+/// The metrics of kept, outgoing and copied items show what a partition has done.
 @Tag("slow")
 class ChainMetricsTest {
   @AutoClose private final TestNode node = new TestNode();
   @AutoClose private final NodeMetrics metrics = new NodeMetrics("1.2.3");
 
-  private record Values(double kept, double outgoing, double copied, double missed) {}
+  private record Values(double kept, double outgoing, double copied) {}
 
   @BeforeEach
   void createQueues() {
@@ -39,23 +39,24 @@ class ChainMetricsTest {
   @Test
   void countsKeptItemsAndTheFollowUpsThatHaveNotArrived() {
     complete("{'queue_name':'paused'},{'queue_name':'paused'}");
-    awaitValues(new Values(1, 2, 0, 0));
+    awaitValues(new Values(1, 2, 0));
 
     call("queue.resume", "{'queue_name':'paused'}");
-    awaitValues(new Values(1, 0, 0, 0));
+    awaitValues(new Values(1, 0, 0));
   }
 
   @Test
-  void countsTheItemsThatSubscriptionsCopyAndMiss() {
+  void countsTheItemsThatSubscriptionsCopy() {
     call("subscriptions.put", "{'queue_name':'source','to':'open'}");
     call("subscriptions.put", "{'queue_name':'source','to':'open','name':'second'}");
     call("subscriptions.put", "{'queue_name':'source','to':'paused'}");
     complete("");
     complete("");
-    awaitValues(new Values(2, 0, 4, 0));
+    awaitValues(new Values(2, 0, 4));
 
     call("queues.put", "{'queue_name':'source','keep':'1ms'}");
-    awaitValues(new Values(0, 0, 4, 2));
+    call("queue.resume", "{'queue_name':'paused'}");
+    awaitValues(new Values(0, 0, 6));
   }
 
   @Test
@@ -120,8 +121,7 @@ class ChainMetricsTest {
     return new Values(
         value(samples, "queue_kept_items"),
         value(samples, "queue_outgoing_items"),
-        value(samples, "queue_items_copied_total"),
-        value(samples, "queue_items_missed_total"));
+        value(samples, "queue_items_copied_total"));
   }
 
   private static double value(Map<String, Double> samples, String metric) {

@@ -244,7 +244,7 @@ class QueueLabelsTest {
               0,
               dropped,
               dropped,
-              new ChainStats(0, 0, "", 0, 0, 0, 0, suspended),
+              new ChainStats(0, 0, "", 0, 0, 0, suspended),
               0,
               0);
       PendingWork pending =

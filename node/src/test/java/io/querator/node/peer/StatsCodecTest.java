@@ -10,13 +10,12 @@ import org.junit.jupiter.api.Test;
 
 final class StatsCodecTest {
   @Test
-  void carriesPendingWorkAndMissedItemsBetweenDifferentClocks() {
+  void carriesPendingWorkBetweenDifferentClocks() {
     Wire.QueueStats.Builder sent = Wire.QueueStats.newBuilder();
     sent.addPartitionsBuilder();
     assertThat(StatsCodec.stats(sent.build(), 100).pending()).isEqualTo(PendingWork.NONE);
     sent.addPartitionsBuilder()
         .setPartition(1)
-        .setMissed(7)
         .setPendingKind(1)
         .setPendingName("mail")
         .setPendingAge(30);
@@ -26,7 +25,6 @@ final class StatsCodecTest {
 
     assertThat(asker.pending())
         .isEqualTo(new PendingWork(PendingWork.Kind.SUBSCRIPTION, "mail", 4_960));
-    assertThat(asker.chains().missed()).isEqualTo(7);
   }
 
   @Test

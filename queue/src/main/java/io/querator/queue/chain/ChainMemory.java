@@ -233,14 +233,13 @@ public final class ChainMemory {
     if (!inUse && totals.cancelled == 0 && cancellations == 0) {
       return ChainStats.NONE;
     }
-    long behind = subscriptions.behindMicros(memory.turnBegan() + memory.clockOffset);
+    long behind = subscriptions.behindMicros(memory.turnBegan() + memory.clockOffset, lastKept);
     return new ChainStats(
         kept,
         outgoing + cancellations,
         memory.lanes.waitsFor(),
         totals.copied,
         totals.cancelled,
-        totals.missed,
         behind,
         suspended.stats());
   }

@@ -8,7 +8,6 @@ import io.querator.queue.suspend.SuspendedStats;
 /// @param waitsFor the name of a queue that did not accept outgoing items, or empty
 /// @param copied the items that subscriptions have copied since this node opened the partition
 /// @param cancelled likewise, the items that have ended as cancelled
-/// @param missed likewise, the items that were deleted before a subscription could copy them
 /// @param behindMicros how far the slowest subscription is behind
 public record ChainStats(
     long kept,
@@ -16,10 +15,9 @@ public record ChainStats(
     String waitsFor,
     long copied,
     long cancelled,
-    long missed,
     long behindMicros,
     SuspendedStats suspended) {
-  public static final ChainStats NONE = new ChainStats(0, 0, "", 0, 0, 0, 0, SuspendedStats.NONE);
+  public static final ChainStats NONE = new ChainStats(0, 0, "", 0, 0, 0, SuspendedStats.NONE);
 
   public ChainStats plus(ChainStats other) {
     return other.equals(NONE)
@@ -30,7 +28,6 @@ public record ChainStats(
             waitsFor.isEmpty() ? other.waitsFor : waitsFor,
             copied + other.copied,
             cancelled + other.cancelled,
-            missed + other.missed,
             Math.max(behindMicros, other.behindMicros),
             suspended.plus(other.suspended));
   }

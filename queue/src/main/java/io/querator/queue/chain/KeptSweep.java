@@ -2,6 +2,7 @@ package io.querator.queue.chain;
 
 import io.querator.queue.QueueSettings;
 import io.querator.queue.memory.PartitionMemory;
+import io.querator.queue.transfer.TransferTargets;
 import io.querator.queue.turn.TurnContext;
 import io.querator.storage.Micros;
 import io.querator.storage.item.Heads;
@@ -11,8 +12,9 @@ import io.querator.storage.item.PositionRange;
 import java.util.List;
 import java.util.Set;
 
-/// Deletes kept items when their time is over. Their positions are in the order in which they
-/// ended, so the sweep only reads the oldest rows. Owned by the partition loop.
+/// Deletes kept items when their time is over and every subscription has copied them. Their
+/// positions are in the order in which they ended, so the sweep only reads the oldest rows. Owned
+/// by the partition loop.
 
 public final class KeptSweep {
   /// The pause after all due rows were deleted, so that rows are deleted in batches.
@@ -47,17 +49,21 @@ public final class KeptSweep {
   }
 
   /// Deletes one page of rows. Blocks.
-  public void step(TurnContext turn) {
-    ChainReader reader = turn.chain().reader();
+  public void step(TurnContext turn, TransferTargets targets) {
     PartitionMemory memory = turn.memory();
     ChainMemory chains = memory.chains;
     if (chains.subscriptions.hasRepairedRows(memory.damage)) {
       return;
     }
+    long passed = chains.subscriptions.passedByAll(turn, targets);
+    if (passed < chains.keptFrom) {
+      notBefore = turn.now() + PAUSE_MICROS_MAX;
+      return;
+    }
     long expiredBy = memory.clock.hold().expiredBy(turn.now());
     long endedBy = expiredBy + memory.clockOffset - Micros.of(turn.settings().keeping().keep());
     PositionRange range =
-        new PositionRange(Position.notReady(chains.keptFrom), Position.notReady(chains.lastKept));
+        new PositionRange(Position.notReady(chains.keptFrom), Position.notReady(passed));
     int max = Math.min(pageRows, memory.limits.chunkItems());
     List<ItemHead> page = turn.rows().heads(range, max);
     List<ItemHead> due =
@@ -66,21 +72,17 @@ public final class KeptSweep {
     boolean more = old.size() == max || old.size() < due.size();
     pageRows = Math.max(PAGE_ROWS_MIN, 2 * old.size());
     if (!old.isEmpty()) {
-      long last = Position.number(old.getLast().position());
-      long passed = chains.subscriptions.skipUpTo(last, turn, reader);
       Set<Long> retained = new RetainedJobs(turn).among(old);
       old.stream()
-          .filter(row -> row.isKept() && Position.number(row.position()) <= passed)
+          .filter(ItemHead::isKept)
           .filter(row -> !retained.contains(row.position()))
           .forEach(turn.chain()::deleteKept);
-      chains.keptFrom = Math.max(chains.keptFrom, passed + 1);
-      more |= passed < last;
+      chains.keptFrom = Math.max(chains.keptFrom, Position.number(old.getLast().position()) + 1);
     }
     if (!more && old.size() < page.size()) {
       oldestEndedAt = page.get(old.size()).placedAt() - memory.clockOffset;
     } else if (!more && memory.damage.isEmpty()) {
-      chains.keptFrom =
-          Math.max(chains.keptFrom, chains.lastKept + 1); // Any row that is left is retained.
+      chains.keptFrom = Math.max(chains.keptFrom, passed + 1); // Any row that is left is retained.
     }
     notBefore = more ? Long.MIN_VALUE : turn.now() + pauseAfter(page);
   }

@@ -37,8 +37,6 @@ import java.util.Set;
 import java.util.TreeSet;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /// Copies a partition's kept items for the queue's subscriptions. Owned by the partition loop.
 ///
@@ -55,13 +53,9 @@ public final class Subscriptions {
   private static final int SEARCH_ROWS = 256;
   private static final long CHECK_BYTES = 1 << 20;
   private static final long RETRY_MICROS = 1_000_000;
-  private static final long WARNING_MICROS = 60_000_000;
-  private static final Logger log = LoggerFactory.getLogger(Subscriptions.class);
 
   /// By the id of the subscription.
   private final Map<Long, Cursor> cursors = new HashMap<>();
-
-  private long warnedAt;
 
   /// A [SubscriptionCursor] that can be changed.
   private static final class Cursor {
@@ -71,7 +65,7 @@ public final class Subscriptions {
     private long after;
     private long pending;
     private long copied;
-    private long missed;
+    private final long missed;
     private long behindSince;
     private boolean ended;
     private @Nullable Instant until;
@@ -161,11 +155,17 @@ public final class Subscriptions {
     }
   }
 
+  /// Returns how far the slowest subscription is behind, which is at least 1 if any item is
+  /// uncopied.
+  ///
   /// @param now by the database's clock
-  long behindMicros(long now) {
+  long behindMicros(long now, long lastKept) {
     long behind = 0;
     for (Cursor cursor : cursors.values()) {
-      behind = cursor.behindSince == 0 ? behind : Math.max(behind, now - cursor.behindSince);
+      if (!cursor.ended && cursor.after < lastKept) {
+        behind =
+            Math.max(behind, cursor.behindSince == 0 ? 1 : Math.max(1, now - cursor.behindSince));
+      }
     }
     return behind;
   }
@@ -440,31 +440,17 @@ public final class Subscriptions {
         && requireNonNull(pages.extra(row).chain().ending()).isCompleted();
   }
 
-  /// Moves the cursors that are before the position number `last` towards it, because those rows
-  /// are about to be deleted. The items that they pass count as missed. May block.
-  ///
-  /// @return the position number up to which all cursors have passed the rows, at most `last`
-  long skipUpTo(long last, TurnContext turn, ChainReader reader) {
-    long passed = last;
-    KeptPages pages = new KeptPages(turn, reader);
+  /// Returns the position number up to which no subscription needs the kept rows. A subscription
+  /// that has ended, or whose target was deleted, needs none.
+  long passedByAll(TurnContext turn, TransferTargets targets) {
+    long passed = turn.memory().chains.lastKept;
     for (Subscription subscription : turn.settings().keeping().subscriptions()) {
       Cursor cursor = requireNonNull(cursors.get(subscription.id()));
-      if (cursor.ended || cursor.after >= last) {
-        continue;
-      }
-      int missed = advance(subscription, cursor, pages, last).size();
-      cursor.missed += missed;
-      turn.totals().missed += missed;
-      turn.changes().putState(cursor.record().encode());
-      passed = cursor.ended ? passed : Math.min(passed, cursor.after);
-      if (missed > 0 && turn.now() - warnedAt > WARNING_MICROS) {
-        warnedAt = turn.now();
-        log.atWarn()
-            .addKeyValue("queue", turn.settings().queue())
-            .addKeyValue("subscription", subscription.name())
-            .addKeyValue("missed", cursor.missed)
-            .log(
-                "a subscription is so far behind that kept items are deleted before it copies them");
+      if (!cursor.ended
+          && cursor.after < passed
+          && targets.availability(subscription.to(), new PartitionKey(subscription.anchor()))
+              != TransferTargets.Availability.GONE) {
+        passed = cursor.after;
       }
     }
     return passed;

@@ -24,7 +24,6 @@ public final class ItemTotals {
   public long copied;
 
   /// Items that were deleted before a subscription could copy them.
-  public long missed;
 
   /// Runs of schedules that added nothing because of their overlap rule.
   public long skippedRuns;
@@ -41,7 +40,6 @@ public final class ItemTotals {
     copy.dead = dead;
     copy.dropped = dropped;
     copy.copied = copied;
-    copy.missed = missed;
     copy.skippedRuns = skippedRuns;
     return copy;
   }

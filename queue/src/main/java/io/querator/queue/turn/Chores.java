@@ -74,7 +74,8 @@ public final class Chores {
                           memory.chains.subscriptions.step(turn.context(), turn.targets())),
                   timed(
                       (memory, settings) -> memory.chains.keptSweep.nextStep(memory, settings),
-                      (memory, turn) -> memory.chains.keptSweep.step(turn.context()))),
+                      (memory, turn) ->
+                          memory.chains.keptSweep.step(turn.context(), turn.targets()))),
               timed(
                   (memory, _) -> memory.chains.joinSweep.nextStep(memory.chains),
                   (memory, turn) -> memory.chains.joinSweep.step(turn.context())),

@@ -523,9 +523,7 @@ final class ChainHistory {
     assertThat(cursors.stream().mapToLong(SubscriptionCursor::copied).sum())
         .as("the count of copies")
         .isEqualTo(ledger.copies());
-    assertThat(cursors.stream().mapToLong(cursor -> cursor.copied() + cursor.missed()).sum())
-        .as("each selected item is copied or missed")
-        .isEqualTo(selected.size());
+    assertThat(ledger.copies()).as("each selected item is copied").isEqualTo(selected.size());
     for (SimulatedPartition partition : cluster.partitions(KEEPING, PLAIN, TOPIC)) {
       checkCounts(partition);
       assertThat(partition.keys())

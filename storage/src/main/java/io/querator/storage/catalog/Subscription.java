@@ -7,8 +7,7 @@ import org.jspecify.annotations.Nullable;
 
 /// Copies the completed items that a queue keeps into another queue.
 ///
-/// @param id a random number that identifies the subscription's cursors. A subscription that starts
-///   again gets a new id
+/// @param id a random number that identifies the subscription's cursors
 /// @param anchor the key of partition 0 of the queue `to`
 /// @param kinds patterns in which `*` matches any text. An empty list matches all items
 /// @param since null to start in each partition when its owner first applies the subscription
@@ -23,25 +22,19 @@ public record Subscription(
     @Nullable Instant since,
     @Nullable Instant until,
     boolean applied) {
-  private static final Instant YEAR_2 = Instant.parse("0002-01-01T00:00:00Z");
-
   public Subscription {
     kinds = List.copyOf(kinds);
   }
 
-  /// Whether `other` copies to the same queue from the same time, so that it can continue this one.
-  public boolean hasSameStart(Subscription other) {
-    return anchor == other.anchor && Objects.equals(sinceIfSet(), other.sinceIfSet());
-  }
-
-  /// A request's time in the year 1 means unset, but a stored subscription can have it.
-  private @Nullable Instant sinceIfSet() {
-    return since == null || since.isBefore(YEAR_2) ? null : since;
+  /// Whether `other` copies to the same queue, and names the same start or none, so that it
+  /// continues this subscription.
+  public boolean isContinuedBy(Subscription other) {
+    return anchor == other.anchor && (other.since == null || other.since.equals(since));
   }
 
   /// Whether `other` continues this subscription with another `until`.
   public boolean isEndChangedBy(Subscription other) {
-    return hasSameStart(other) && !Objects.equals(until, other.until);
+    return isContinuedBy(other) && !Objects.equals(until, other.until);
   }
 
   /// Whether it copies no item that is completed at or after `time`.

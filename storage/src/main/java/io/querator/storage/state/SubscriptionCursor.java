@@ -11,7 +11,7 @@ import org.jspecify.annotations.Nullable;
 /// @param id the [io.querator.storage.catalog.Subscription#id]
 /// @param after the position number up to which all rows have been handled
 /// @param pending the position of the newest copy if that may not have been delivered, otherwise 0
-/// @param missed the matching items that were deleted before they could be copied
+/// @param missed the matching items that a sweep which did not wait for cursors has deleted
 /// @param behindSince about when the first item that is not handled yet has ended, by the
 ///   database's clock, or 0 if there is none
 /// @param ended whether the cursor has reached the subscription's `until`

@@ -8,14 +8,13 @@ import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 
 class SubscriptionTest {
-  /// A subscription that is replaced never copies its backlog.
   @Test
-  void anUnsetStartContinuesOneThatAnOlderVersionStoredInTheYearOne() {
+  void anUnsetStartContinuesAnyStoredOne() {
     Subscription stored = since(Instant.parse("0001-01-01T00:00:00Z"));
 
-    assertThat(stored.hasSameStart(since(null))).isTrue();
-    assertThat(stored.hasSameStart(since(Instant.EPOCH))).isFalse();
-    assertThat(since(Instant.EPOCH).hasSameStart(since(null))).isFalse();
+    assertThat(stored.isContinuedBy(since(null))).isTrue();
+    assertThat(stored.isContinuedBy(since(Instant.EPOCH))).isFalse();
+    assertThat(since(Instant.EPOCH).isContinuedBy(since(null))).isTrue();
   }
 
   private static Subscription since(@Nullable Instant since) {

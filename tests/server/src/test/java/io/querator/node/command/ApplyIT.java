@@ -287,15 +287,15 @@ final class ApplyIT {
           events:
             subscriptions:
               - to: mail
-                kinds: "paid, sent"
-              - {to: hooks, since: 2099-01-01T00:00:00Z}
+                kinds: sent
+              - {to: hooks, until: 2020-01-01T00:00:00Z}
         queues:
           mail:
             subscriptions: {to: new}
           new:
             keep: 1h
             subscriptions: {to: mail}
-            schedules: {s: {every: 24h, time_zone: Europe/Berlin}}
+            schedules: {s: {every: 24h}}
           hooks:
             push:
               url: ${HOOK}
@@ -307,14 +307,13 @@ final class ApplyIT {
 
       Ended plan = apply(user, after, "--dry-run").with(0);
 
-      assertThat(plan.out()).contains("kinds: [paid] -> [\"paid, sent\"]");
+      assertThat(plan.out()).contains("kinds: [paid] -> [sent]");
       assertThat(plan.err())
           .contains(
-              "has the kind 'paid, sent'",
+              "now has only [sent]",
               "stdin:6: subscription events/hooks: ",
-              "has replaced",
+              "copies no new items",
               "part of a loop",
-              "has no effect",
               "secret is not shown",
               "stdin:17: reference has a placeholder like $NAME");
       assertThat(apply(user, after, "--dry-run", "-o", "json").json().path("warnings"))

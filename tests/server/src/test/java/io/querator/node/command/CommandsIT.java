@@ -128,13 +128,12 @@ final class CommandsIT {
   }
 
   @Test
-  void warnsThatAnExistingQueueDoesNotBecomeATopic() {
+  void refusesToMakeAnExistingQueueATopic() {
     user.ok("queues put no-topic");
 
     for (String verb : List.of("put", "edit")) {
-      assertThat(user.ok("queues " + verb + " no-topic --topic").err())
-          .contains(
-              "warning: 'no-topic' is not a topic", "create it again", "no-topic is unchanged");
+      assertThat(user.run("queues " + verb + " no-topic --topic").with(1).err())
+          .contains("'no-topic' is not a topic", "create it again");
     }
     assertThat(user.ok("queues put no-topic").err()).doesNotContain("warning");
   }
@@ -146,8 +145,8 @@ final class CommandsIT {
 
     assertThat(user.ok("subscriptions put brief --to briefed").err()).doesNotContain("warning");
     assertThat(user.ok("replay brief --to briefed --since 48h").err()).contains("kept for only 1m");
-    assertThat(user.ok("subscriptions put brief --to briefed --since 2s --until 1s").err())
-        .contains("warning: Subscription 'briefed' of 'brief' has replaced");
+    assertThat(user.run("subscriptions put brief --to briefed --since 2s --until 1s").with(1).err())
+        .contains("'briefed' exists with another to or since");
     assertThat(user.ok("queues rm briefed --yes").err())
         .contains("warning: Subscription 'briefed' of 'brief' was deleted");
   }
@@ -182,13 +181,12 @@ final class CommandsIT {
   }
 
   @Test
-  void warnsThatAnIntervalIgnoresTheTimeZone() {
+  void refusesAnIntervalWithATimeZone() {
     user.ok("queues put zoned");
     String put = "schedules put zoned daily --paused --every ";
 
-    assertThat(user.ok(put + "24h --time-zone Europe/Berlin").err())
-        .contains("has no effect", "'0 0 * * *'");
-    assertThat(user.ok(put + "6h --time-zone Europe/Berlin").err()).contains("'0 */6 * * *'");
+    assertThat(user.run(put + "24h --time-zone Europe/Berlin").with(1).err())
+        .contains("for local times use 'cron'");
     assertThat(user.ok(put + "24h").err()).doesNotContain("warning");
   }
 

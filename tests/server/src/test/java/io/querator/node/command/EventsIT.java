@@ -1,6 +1,7 @@
 package io.querator.node.command;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
 import com.google.protobuf.Timestamp;
@@ -184,26 +185,21 @@ final class EventsIT {
   }
 
   @Test
-  void warnsAboutAChangeOfThePartitionsAndAboutAReplayAcrossIt() {
+  void refusesAReplayAcrossAChangeOfThePartitionsUnlessItIsAccepted() {
     Instant before = Instant.now();
     user.ok("queues put events --topic");
     user.ok("produce events --group g created");
     assertThat(subscribe("early", before)).isEmpty();
     queue("early").lease(1);
 
-    for (int partitions : new int[] {4, 2}) {
-      var change =
-          QueuesPutRequest.newBuilder().setQueueName("events").setRequestedPartitions(partitions);
-      assertThat(client.putQueue(change.build()).getWarningsList())
-          .singleElement()
-          .asString()
-          .contains("out of order");
-    }
+    var change = QueuesPutRequest.newBuilder().setQueueName("events").setRequestedPartitions(4);
+    await()
+        .ignoreExceptions()
+        .until(() -> client.putQueue(change.build()).getResult().equals("updated"));
 
-    assertThat(subscribe("replay", before))
-        .singleElement()
-        .asString()
-        .contains("when the number of partitions changed");
+    assertThatThrownBy(() -> subscribe("replay", before)).hasMessageContaining("accept_reordering");
+    assertThat(user.ok("replay events --to replay --since 1h --accept-reordering").err())
+        .contains("copied 1 item");
     assertThat(subscribe("later", Instant.now())).isEmpty();
   }
 

@@ -141,12 +141,13 @@ final class SchedulesIT {
     Schedule kept = server.client().putSchedule(deployed.build());
     Schedule resumed = server.client().putSchedule(deployed.clone().setPaused(false).build());
     schedules.put(TestSchedules.paused("a"));
-    Schedule resumedByOlderClient = schedules.put(deployed);
+    Schedule keptByPlainCall = schedules.put(deployed);
+    Schedule resumedOnRequest = schedules.put(deployed.clone().setKeepPaused(false));
 
     assertThat(kept.getCron()).isEqualTo(deployed.getCron());
-    assertThat(List.of(kept, resumed, resumedByOlderClient))
+    assertThat(List.of(kept, resumed, keptByPlainCall, resumedOnRequest))
         .extracting(Schedule::getPaused)
-        .containsExactly(true, false, false);
+        .containsExactly(true, false, true, false);
     queue.delete();
   }
 

@@ -2,6 +2,7 @@ package io.querator.node.contract.queue;
 
 import static io.querator.node.contract.ChainCalls.to;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
 import com.google.protobuf.Timestamp;
@@ -90,15 +91,47 @@ final class TopicsIT {
   }
 
   @Test
-  void reportsAReplayThatReplacesALiveSubscription() {
+  void refusesAnotherStartOrTargetUnderTheSameName() {
     Subscription.Builder replay =
         copying(topic, mail).setSince(minutesAgo(2)).setUntil(minutesAgo(1));
-
     assertThat(subscribe(copying(topic, mail))).isEmpty();
-    assertThat(subscribe(replay)).contains("has replaced", "different names");
+
+    for (var other : List.of(replay, copying(topic, calls.queue()).setName(mail))) {
+      assertThatThrownBy(() -> subscribe(other)).hasMessageContaining("another to or since");
+    }
+
+    assertThat(subscribe(replay.setName("replay"))).isEmpty();
     assertThat(subscribe(replay)).isEmpty();
     assertThat(reasons(topic)).contains("subscription_ended");
     assertThat(subscribe(replay.setName("empty").clearSince())).contains("copies nothing");
+  }
+
+  @Test
+  void aPutWithoutSinceKeepsTheItemsThatAreNotCopiedYet() {
+    pauseProducers(mail);
+    subscribe(copying(topic, mail).setSince(minutesAgo(1)));
+    calls.produce(topic, "a");
+    await().until(() -> calls.subscriptions(topic).getFirst().getBehindSeconds() > 0);
+
+    subscribe(copying(topic, mail));
+    resume(mail);
+
+    assertThat(calls.lease(mail).item().getParentQueue()).isEqualTo(topic);
+  }
+
+  @Test
+  void refusesOtherPartitionsWhileASubscriptionIsBehind() {
+    var change =
+        QueuesPutRequest.newBuilder().setQueueName(topic).setRequestedPartitions(4).build();
+    pauseProducers(mail);
+    subscribe(copying(topic, mail));
+    calls.produce(topic, "a");
+
+    assertThatThrownBy(() -> client.putQueue(change)).hasMessageContaining("is behind");
+
+    resume(mail);
+    calls.lease(mail);
+    await().ignoreExceptions().until(() -> client.putQueue(change).getResult().equals("updated"));
   }
 
   @Test
@@ -112,12 +145,13 @@ final class TopicsIT {
   }
 
   @Test
-  void warnsAboutKindsThatAreWrittenAsInOtherBrokers() {
+  void refusesKindsThatAreWrittenAsInOtherBrokers() {
     assertThat(subscribe(copying(topic, mail, "order.paid"))).isEmpty();
     assertThat(subscribe(copying(topic, mail, "order.*", "c++", "issue#1"))).isEmpty();
     assertThat(subscribe(copying(topic, mail, "user.*"))).contains("now has only [user.*]");
     for (String kind : List.of("#", "order.#", "order.>", "order/+/paid", "a,b")) {
-      assertThat(subscribe(copying(topic, mail, kind))).contains("The only wildcard is *");
+      assertThatThrownBy(() -> subscribe(copying(topic, mail, kind)))
+          .hasMessageContaining("the only wildcard is *");
     }
   }
 
@@ -163,17 +197,20 @@ final class TopicsIT {
   }
 
   @Test
-  void explainsASubscriptionThatWaitsAndThenMissesItems() {
+  void keepsItemsUntilASubscriptionHasCopiedThem() {
     String paused = calls.queue();
     pauseProducers(paused);
     subscribe(copying(mail, paused));
     calls.produce(mail, "a");
     calls.complete(calls.lease(mail), "");
-    assertThat(reasons(mail)).contains("subscription_paused").doesNotContain("subscription_missed");
+    assertThat(reasons(mail)).contains("subscription_paused");
 
     client.putQueue(QueuesPutRequest.newBuilder().setQueueName(mail).setKeep("1ms").build());
 
-    await().until(() -> reasons(mail).contains("subscription_missed"));
+    await().until(() -> calls.subscriptions(mail).getFirst().getBehindSeconds() > 2);
+    assertThat(reasons(mail)).contains("behind");
+    resume(paused);
+    assertThat(calls.lease(paused).item().getParentQueue()).isEqualTo(mail);
   }
 
   @Test
@@ -184,14 +221,16 @@ final class TopicsIT {
 
     client.updateQueue(
         info.toBuilder()
-            .setTopic(true)
             .setNamespace("other")
             .setPush(Push.getDefaultInstance())
             .setPaused(QueuePaused.newBuilder().setLease(true))
             .build());
 
     assertThat(String.join(" ", warnings))
-        .contains("not a topic", "stays in the namespace", "push.put", "queue.pause");
+        .contains("stays in the namespace", "push.put", "queue.pause");
+    assertThatThrownBy(() ->
+            client.updateQueue(QueueInfo.newBuilder().setQueueName(mail).setTopic(true).build()))
+        .hasMessageContaining("is not a topic");
   }
 
   @Test
@@ -307,19 +346,19 @@ final class TopicsIT {
   }
 
   @Test
-  void copiesEveryEventOnceIfThePartitionsChangeWhileTheSubscriptionWaits() {
+  void copiesEveryEventOnceIfTheTargetsPartitionsChangeWhileTheSubscriptionWaits() {
     subscribe(copying(topic, mail));
+    client.putQueue(
+        QueuesPutRequest.newBuilder().setQueueName(topic).setRequestedPartitions(3).build());
     pauseProducers(mail);
     List<String> ids = new ArrayList<>();
 
     for (int partitions : List.of(1, 3, 2)) {
-      for (String queue : List.of(topic, mail)) {
-        client.putQueue(
-            QueuesPutRequest.newBuilder()
-                .setQueueName(queue)
-                .setRequestedPartitions(partitions)
-                .build());
-      }
+      client.putQueue(
+          QueuesPutRequest.newBuilder()
+              .setQueueName(mail)
+              .setRequestedPartitions(partitions)
+              .build());
       IntStream.range(0, 8)
           .forEach(i -> ids.add(calls.produce(topic, to("", "a").setTenant("t" + i))));
     }
