@@ -126,7 +126,7 @@ final class SubscriptionHandlers {
     KeepFields.checkKeeps(queue.name(), keeping);
     Map<String, Subscription> all = new HashMap<>();
     keeping.subscriptions().stream()
-        .filter(one -> draft.find(one.to()) != null)
+        .filter(one -> isTarget(draft.find(one.to()), one))
         .forEach(one -> all.put(one.name(), one));
     Subscription old = all.get(wanted.name());
     put(wanted, all, queue, request.getAcceptReordering());
@@ -141,6 +141,12 @@ final class SubscriptionHandlers {
     return compare(queue.name(), old, changed).toBuilder()
         .addAllWarnings(warnings.ofPut(old, changed))
         .build();
+  }
+
+  /// A subscription to a deleted queue can remain stored, and does not copy to a new queue that has
+  /// the same name.
+  private static boolean isTarget(@Nullable QueueRecord queue, Subscription subscription) {
+    return queue != null && queue.partitions().getFirst().key().bits() == subscription.anchor();
   }
 
   private static PlannedChange compare(
