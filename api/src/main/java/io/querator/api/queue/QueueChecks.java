@@ -154,7 +154,7 @@ public record QueueChecks(NodeService service) {
       throw Refusals.invalidField(
           "dead_queue is invalid; '" + deadQueue + "' already has its own dead_queue configured",
           "dead_queue",
-          "name another queue, or set its dead_queue to \"\" first");
+          "name a new queue, which queues.put creates; or set its dead_queue to \"\" first, which deletes the items that die in it");
     }
     if (dead.definition().keeping().topic()) {
       throw Refusals.invalid("dead_queue is invalid; '" + deadQueue + "' is a topic");

@@ -72,6 +72,16 @@ class DeadItemsTest {
   }
 
   @Test
+  void theAdviceToEmptyADeadQueueSaysThatThisDeletesThem() {
+    ok("queues.put", "failed", "");
+
+    Answer refusal = post("queues.put", "jobs", ",'dead_queue':'failed'");
+
+    assertThat(refusal.status()).isEqualTo(400);
+    assertThat(refusal.body().toString()).contains("name a new queue", "deletes the items");
+  }
+
+  @Test
   void theyWaitWhileTheClusterHasANodeOfThePreviousRelease() {
     node.close();
     node = new TestNode(Release.V0_8);
