@@ -98,17 +98,17 @@ class WorkAtRiskTest {
   }
 
   @Test
-  void warnsIfAShorterKeepLosesCopies() {
+  void aShorterKeepLosesNoCopies() {
     call("queues.put", "'keep':'1h'");
     createPausedTarget();
     call("subscriptions.put", "'name':'s','to':'target'");
     call("queue.complete", "'request_timeout':'1m','ids':['" + produceAndLease() + "']");
 
-    eventually().until(() -> plan("'keep':'1ms'").contains("never copies"));
+    assertThat(call("queues.update", "'keep':'1ms'").has("warnings")).isFalse();
 
-    assertThat(plan("'keep':'30m'")).isEmpty();
-    assertThat(call("queues.update", "'keep':'1ms'").at("/warnings/0").asText())
-        .contains("never copies");
+    eventually().until(() -> call("queue.explain", "'id':''").toString().contains("table grows"));
+    post("queue.resume", "{'queue_name':'target'}");
+    assertThat(node.lease("target", 1, "1m").body().path("items")).hasSize(1);
   }
 
   @Test

@@ -23,8 +23,6 @@ public final class ItemTotals {
   /// Items that subscriptions have copied.
   public long copied;
 
-  /// Items that were deleted before a subscription could copy them.
-
   /// Runs of schedules that added nothing because of their overlap rule.
   public long skippedRuns;
 
