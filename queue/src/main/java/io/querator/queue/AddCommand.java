@@ -109,18 +109,30 @@ public sealed interface AddCommand<R> extends Command<R> {
   ///
   /// @param leaseDeadline the deadline of the item's active lease, or [#NOT_GIVEN]
   /// @param expireAt when the item expires, or [#NOT_GIVEN] for the queue's expire timeout
+  /// @param enqueueAt when an item without a lease becomes ready, or [#NOT_GIVEN] for at once
   record ImportItem(
       ItemContent content,
       String sourceId,
       long leaseDeadline,
       long expireAt,
       int attempts,
-      int maxAttempts) {
+      int maxAttempts,
+      long enqueueAt) {
     public static final long NOT_GIVEN = Long.MIN_VALUE;
 
     public ImportItem {
       requireNonNull(content, "content");
       requireNonNull(sourceId, "sourceId");
+    }
+
+    public ImportItem(
+        ItemContent content,
+        String sourceId,
+        long leaseDeadline,
+        long expireAt,
+        int attempts,
+        int maxAttempts) {
+      this(content, sourceId, leaseDeadline, expireAt, attempts, maxAttempts, NOT_GIVEN);
     }
   }
 

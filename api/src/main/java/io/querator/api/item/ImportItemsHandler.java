@@ -126,7 +126,10 @@ public record ImportItemsHandler(QueueLookup queues, Deadlines deadlines, Admiss
             ? Timestamps.micros("expire_deadline", item.getExpireDeadline())
             : ImportItem.NOT_GIVEN,
         item.getAttempts(),
-        item.getMaxAttempts());
+        item.getMaxAttempts(),
+        Timestamps.isSet(item.hasEnqueueAt(), item.getEnqueueAt())
+            ? Timestamps.micros("enqueue_at", item.getEnqueueAt())
+            : ImportItem.NOT_GIVEN);
   }
 
   private static long leaseDeadline(StorageItem item) {
@@ -136,8 +139,11 @@ public record ImportItemsHandler(QueueLookup queues, Deadlines deadlines, Admiss
   }
 
   private static StorageItem imported(PartitionSlot slot, StorageItem given, ItemHead head) {
-    return answer(given)
-        .setId(ItemId.of(slot.key(), head).toString())
+    StorageItem.Builder item = answer(given);
+    if (head.isScheduled()) {
+      item.setEnqueueAt(given.getEnqueueAt());
+    }
+    return item.setId(ItemId.of(slot.key(), head).toString())
         .setIsLeased(leaseDeadline(given) > head.createdAt())
         .setExpireDeadline(Timestamps.of(head.expireAt()))
         .setCreatedAt(Timestamps.of(head.createdAt()))

@@ -206,10 +206,16 @@ public final class ProduceHandler implements CallHandler<QueueProduceRequest, Re
     return Micros.of(clock.instant().plus(Durations.delay("delay", delay)));
   }
 
-  /// Returns the item's payload: `bytes` if that is not empty, and otherwise `utf8`.
+  /// Returns the item's payload, which is in `bytes` or in `utf8`.
+  ///
+  /// @throws io.querator.api.ReplyException if these fields have two different payloads
   public static byte[] payload(QueueProduceItem item) {
-    return item.getBytes().isEmpty()
-        ? item.getUtf8().getBytes(StandardCharsets.UTF_8)
-        : item.getBytes().toByteArray();
+    if (item.getBytes().isEmpty()) {
+      return item.getUtf8().getBytes(StandardCharsets.UTF_8);
+    }
+    if (!item.getUtf8().isEmpty() && !item.getUtf8Bytes().equals(item.getBytes())) {
+      throw Refusals.invalid("item is invalid; give the payload in either 'bytes' or 'utf8'");
+    }
+    return item.getBytes().toByteArray();
   }
 }

@@ -6,6 +6,7 @@ import io.querator.api.field.Durations;
 import io.querator.api.field.Timestamps;
 import io.querator.client.Limits;
 import io.querator.client.message.QueueRetryItem;
+import io.querator.client.work.Credentials;
 import io.querator.queue.ItemId;
 import io.querator.queue.LeaseCommand.RetryItem;
 import io.querator.storage.Micros;
@@ -33,7 +34,9 @@ public record RetryItems(InstantSource clock) {
 
   private static String error(QueueRetryItem item) {
     Texts.checkNoNul("error", item.getError());
-    return Texts.beginning(item.getError(), Limits.ITEM_ERROR_BYTES_MAX);
+    // A URL that was cut short would not be recognized, so the text is masked before its last cut.
+    String longer = Texts.beginning(item.getError(), 4 * Limits.ITEM_ERROR_BYTES_MAX);
+    return Texts.beginning(Credentials.mask(longer), Limits.ITEM_ERROR_BYTES_MAX);
   }
 
   private long retryAt(QueueRetryItem item) {

@@ -34,7 +34,8 @@ public final class Credentials {
 
   private Credentials() {}
 
-  static String mask(String text) {
+  /// Returns the text with `***` in place of each credential.
+  public static String mask(String text) {
     String masked = text;
     for (Pattern pattern : PATTERNS) {
       masked = pattern.matcher(masked).replaceAll("$1***");

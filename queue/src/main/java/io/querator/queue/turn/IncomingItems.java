@@ -191,20 +191,39 @@ public final class IncomingItems {
   private ItemHead insertRow(NewItem item, long createdAt) {
     long expireMicros = turn.settings().expireMicros();
     return isScheduled(item)
-        ? insertScheduled(item, createdAt, item.enqueueAt() + expireMicros)
+        ? insertScheduled(
+            new ImportItem(
+                item.content(),
+                "",
+                ImportItem.NOT_GIVEN,
+                ImportItem.NOT_GIVEN,
+                0,
+                0,
+                item.enqueueAt()),
+            item.content(),
+            createdAt)
         : insertQueued(
             item.content(), createdAt, Math.max(createdAt, turn.now()) + expireMicros, "");
   }
 
-  private ItemHead insertScheduled(NewItem item, long createdAt, long expireAt) {
-    long subqueue = hashedSubqueue(item.content()); // Enables subqueues, for when it is due.
+  private ItemHead insertScheduled(ImportItem item, ItemContent content, long createdAt) {
+    long expireAt = expireAt(item, item.enqueueAt());
+    long subqueue = hashedSubqueue(content); // Enables subqueues, for when it is due.
     turn.pin(subqueue, item.enqueueAt(), 0);
     long position = memory.nextNotReady();
     long placedAt = memory.placedAt(turn.now());
     ItemHead head =
-        new ItemHead(position, placedAt, createdAt, expireAt, item.enqueueAt(), 0, 0, "")
-            .sizedFor(item.content());
-    turn.changes().insert(new StoredItem(head, item.content()));
+        new ItemHead(
+                position,
+                placedAt,
+                createdAt,
+                expireAt,
+                item.enqueueAt(),
+                item.attempts(),
+                item.maxAttempts(),
+                item.sourceId())
+            .sizedFor(content);
+    turn.changes().insert(new StoredItem(head, content));
     memory.delayed.add(head);
     memory.counts.addScheduled(head);
     rememberUniqueKey(head);
@@ -283,7 +302,16 @@ public final class IncomingItems {
     return answers;
   }
 
+  private long expireAt(ImportItem item, long readyAt) {
+    return item.expireAt() == ImportItem.NOT_GIVEN
+        ? readyAt + turn.settings().expireMicros()
+        : item.expireAt();
+  }
+
   private ItemHead imported(ImportItem item, ItemContent content, long createdAt) {
+    if (item.enqueueAt() >= earliestScheduled() && item.leaseDeadline() <= turn.now()) {
+      return insertScheduled(item, content, createdAt);
+    }
     long dueAt = subqueue(content);
     PriorityBacklog backlog = memory.backlogs.of(dueAt);
     long before = backlog.tail();
@@ -292,9 +320,7 @@ public final class IncomingItems {
                 memory.nextPosition(dueAt),
                 memory.placedAt(turn.now()),
                 createdAt,
-                item.expireAt() == ImportItem.NOT_GIVEN
-                    ? createdAt + turn.settings().expireMicros()
-                    : item.expireAt(),
+                expireAt(item, createdAt),
                 dueAt,
                 item.attempts(),
                 item.maxAttempts(),

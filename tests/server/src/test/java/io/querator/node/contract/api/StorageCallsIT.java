@@ -244,7 +244,7 @@ class StorageCallsIT {
             .setDeadDeadline(expires)
             .setCreatedAt(expires)
             .setUpdatedAt(expires)
-            .setEnqueueAt(expires)
+            .setEnqueueAt(Times.in(Duration.ofHours(-1)))
             .setAttempts(3)
             .setMaxAttempts(9)
             .setReference("r")
@@ -278,6 +278,57 @@ class StorageCallsIT {
                 .build());
     assertThat(stored).isEqualTo(answered);
     assertThat(queue.leaseOne().getAttempts()).isEqualTo(4);
+  }
+
+  @Test
+  void anImportedItemWaitsUntilItIsDue() {
+    TestQueue queue = server.queue();
+    StorageItem.Builder inAWeek =
+        StorageItem.newBuilder().setSourceId("late").setEnqueueAt(Times.in(Duration.ofDays(7)));
+
+    queue.imported(inAWeek);
+    queue.imported(inAWeek);
+    queue.imported(
+        StorageItem.newBuilder()
+            .setKind("soon")
+            .setAttempts(2)
+            .setEnqueueAt(Times.in(Duration.ofSeconds(1))));
+
+    assertThat(queue.leaseOne())
+        .extracting(item -> item.getKind(), item -> item.getAttempts())
+        .containsExactly("soon", 3);
+    assertThat(queue.scheduled())
+        .singleElement()
+        .satisfies(item -> {
+          assertThat(item.getEnqueueAt().getSeconds())
+              .isEqualTo(inAWeek.getEnqueueAt().getSeconds());
+          assertThat(item.getExpireDeadline().getSeconds())
+              .isGreaterThan(item.getEnqueueAt().getSeconds());
+        });
+  }
+
+  @Test
+  void refusesAnItemWithTwoDifferentPayloads() {
+    TestQueue queue = server.queue();
+    String produce =
+        "{'queue_name':'%s','request_timeout':'5s','items':[{'utf8':'%s','bytes':'YQ=='}]}";
+
+    assertThat(api.json("/v1/queue.produce", produce.formatted(queue.name(), "b")).text())
+        .contains("either 'bytes' or 'utf8'");
+    assertThat(api.json("/v1/queue.produce", produce.formatted(queue.name(), "a")).ok()).isTrue();
+    assertThat(TestQueue.payloads(queue.items())).containsExactly("a");
+  }
+
+  @Test
+  void masksAPasswordInTheErrorOfARetry() {
+    TestQueue queue = server.queue();
+    queue.produce("a");
+
+    queue.retry(
+        TestQueue.retried(queue.leaseOne().getId())
+            .setError("no route to postgres://app:hunter2@db/shop"));
+
+    assertThat(queue.leaseOne().getError()).isEqualTo("no route to postgres://***@db/shop");
   }
 
   @Test
