@@ -656,7 +656,7 @@ calls:
       death. An item that must be resumed but cannot be stays in the dead-letter queue, and is counted in `kept`.
     requests:
       what-would-go: {"dead_queue":"email-dead","dry_run":true}
-      what-timed-out: {"dead_queue":"email-dead","error":"timeout","rate":50,"require_selector":true}
+      what-timed-out: {"dead_queue":"email-dead","error":"timeout","rate":50}
     result: The redrive that has started or, for a dry run, the items that would be moved.
     responses:
       dry-run: {"total":1203,"counts":[{"kind":"welcome-email","error":"timeout","count":1200},{"kind":"welcome-email","count":3}]}
@@ -878,7 +878,7 @@ calls:
       items.
     requests:
       everything: {"queue_name":"email-queue","scheduled":true,"queue":true,"destructive":true}
-      one-tenant: {"queue_name":"email-queue","scheduled":true,"queue":true,"tenant":"acme","require_selector":true}
+      one-tenant: {"queue_name":"email-queue","scheduled":true,"queue":true,"tenant":"acme"}
     errors:
       - $ref: '#/components/x-messages/transport'
       - $ref: '#/components/x-messages/queueName'
@@ -1217,10 +1217,10 @@ calls:
     tag: storage
     summary: Imports items with their attempts, leases and deadlines.
     description: |
-      `id`, `created_at`, `updated_at`, `dead_deadline` and `enqueue_at` are ignored. The server assigns new ids, and the
+      `id`, `created_at`, `updated_at` and `dead_deadline` are ignored. The server assigns new ids, and the
       response has one entry for each item, in order. An item whose `source_id` is already in the partition is skipped, and
       its entry keeps the id from the request. A leased item with a `lease_deadline` in the future stays leased until then.
-      Without `expire_deadline`, an item expires after the queue's `expire_timeout`.
+      Any other item waits for its `enqueue_at`. Without `expire_deadline`, an item expires after the queue's `expire_timeout`.
     requests:
       one-item: {"queue_name":"email-queue","partition":0,"items":[{"source_id":"legacy-17","attempts":2,"max_attempts":10,"reference":"user-123","encoding":"json","kind":"welcome-email","payload":"e30="}]}
     result: One entry for each item in the request.

@@ -1217,7 +1217,7 @@ paths:
               what-would-go:
                 value: {"dead_queue": "email-dead", "dry_run": true}
               what-timed-out:
-                value: {"dead_queue": "email-dead", "error": "timeout", "rate": 50, "require_selector": true}
+                value: {"dead_queue": "email-dead", "error": "timeout", "rate": 50}
           application/protobuf:
             schema: {$ref: '#/components/schemas/Protobuf'}
             x-protobuf-message: querator.QueueRedriveRequest
@@ -1730,7 +1730,7 @@ paths:
               everything:
                 value: {"queue_name": "email-queue", "scheduled": true, "queue": true, "destructive": true}
               one-tenant:
-                value: {"queue_name": "email-queue", "scheduled": true, "queue": true, "tenant": "acme", "require_selector": true}
+                value: {"queue_name": "email-queue", "scheduled": true, "queue": true, "tenant": "acme"}
           application/protobuf:
             schema: {$ref: '#/components/schemas/Protobuf'}
             x-protobuf-message: querator.QueueClearRequest
@@ -2492,10 +2492,10 @@ paths:
       operationId: storageItemsImport
       summary: Imports items with their attempts, leases and deadlines.
       description: |
-        `id`, `created_at`, `updated_at`, `dead_deadline` and `enqueue_at` are ignored. The server assigns new ids, and the
+        `id`, `created_at`, `updated_at` and `dead_deadline` are ignored. The server assigns new ids, and the
         response has one entry for each item, in order. An item whose `source_id` is already in the partition is skipped, and
         its entry keeps the id from the request. A leased item with a `lease_deadline` in the future stays leased until then.
-        Without `expire_deadline`, an item expires after the queue's `expire_timeout`.
+        Any other item waits for its `enqueue_at`. Without `expire_deadline`, an item expires after the queue's `expire_timeout`.
       x-body-max-bytes: 64000000
       x-body-max-text: 61.0MiB
       parameters:
@@ -4550,7 +4550,7 @@ components:
           x-protobuf-number: 100
           x-protobuf-type: string
     QueueProduceItem:
-      description: An item to add. Its payload is `bytes` if that field is not empty, and `utf8` otherwise. The payload may be empty.
+      description: An item to add. Its payload is in either `bytes` or `utf8`. The payload may be empty.
       type: object
       x-protobuf-message: querator.QueueProduceItem
       additionalProperties: false
@@ -5564,7 +5564,7 @@ components:
           description: The maximum number of items to move. Defaults to all.
           type: integer
           format: int32
-          minimum: 0
+          minimum: 1
           x-protobuf-name: max
           x-protobuf-number: 7
           x-protobuf-type: int32
@@ -5622,7 +5622,7 @@ components:
           x-protobuf-number: 500
           x-protobuf-type: string
         require_selector:
-          description: Refuse the request if it selects all items, as it does with an empty list of `ids`.
+          description: Refuse the request if it selects all items, as it does with an empty list of `ids` in Protobuf.
           type: boolean
           x-protobuf-name: requireSelector
           x-protobuf-number: 600
@@ -9805,7 +9805,7 @@ components:
           x-protobuf-number: 8
           x-protobuf-type: google.protobuf.Timestamp
         queues:
-          description: The queues that the key may use. In a name, `*` matches any text. Empty means all queues.
+          description: The queues that the key may use. In a name, `*` matches any text. Defaults to all queues.
           type: array
           items: {type: string}
           x-protobuf-name: queues
@@ -9854,7 +9854,7 @@ components:
           x-protobuf-number: 5
           x-protobuf-type: string
         queues:
-          description: Restricts the key to at most 100 queue names. In a name, `*` matches any text. Empty means all queues.
+          description: Restricts the key to at most 100 queue names. In a name, `*` matches any text. Defaults to all queues.
           type: array
           items: {type: string}
           x-protobuf-name: queues

@@ -10,6 +10,7 @@ import io.querator.api.CallHandlers;
 import io.querator.api.Caller;
 import io.querator.api.Refusals;
 import io.querator.api.RequestContext;
+import io.querator.api.field.Selectors;
 import io.querator.client.Call;
 import io.querator.client.Limits;
 import java.util.function.BiFunction;
@@ -40,6 +41,8 @@ public record AccessHandlers(CallHandlers.Builder calls) implements Binder {
         context.access().check(namespace.isEmpty() ? Limits.SYSTEM_NAMESPACE : namespace);
       }
       context.access().about(namespace, name(request));
+      // A key with an empty list would be valid for all queues.
+      Selectors.checkNotEmpty(request, context, "queues");
       return Refusals.translated(() -> work.apply(request, who(context)));
     };
   }

@@ -83,6 +83,10 @@ final class RedriveHandler implements CallHandler<QueueRedriveRequest, QueueRedr
     if (request.getRequireSelector() && RedriveSelections.selectsAll(request)) {
       throw Selectors.selectsAll();
     }
+    Selectors.checkNotEmpty(request, context, "ids", "older_than", "parent", "max");
+    if (request.getErrorMatch().equals(RedriveSelections.CONTAINS)) {
+      Selectors.checkNotEmpty(request, context, "error");
+    }
     boolean rerunsStep = !request.getRerunStep().isEmpty();
     if (rerunsStep) {
       CheckpointFields.check(request);
@@ -94,10 +98,7 @@ final class RedriveHandler implements CallHandler<QueueRedriveRequest, QueueRedr
       checkResumable(queue, plain, context);
       clearStep(queue, resolved.request(), context);
     }
-    return execute(queue, plain, context).toBuilder()
-        .addAllNotFound(resolved.notFound())
-        .addAllWarnings(Selectors.REDRIVE.warnings(request, context))
-        .build();
+    return execute(queue, plain, context).toBuilder().addAllNotFound(resolved.notFound()).build();
   }
 
   /// A step must not be cleared for a job that the redrive would then leave where it is.

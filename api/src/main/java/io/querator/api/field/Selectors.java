@@ -7,33 +7,33 @@ import io.querator.api.ReplyException;
 import io.querator.api.RequestContext;
 import java.util.List;
 
-/// The fields with which a request selects some of a queue's items.
+/// Checks the fields that narrow a request down, and that select everything if they are left out.
 ///
-/// An empty selector selects all items, because Protobuf cannot tell it from an absent one, and
-/// released programs rely on that. It is often an unset variable, though. A JSON request therefore
-/// gets a warning, and `require_selector` lets a client ask for an error.
-///
-/// @param names the fields' names in JSON
-public record Selectors(List<String> names) {
-  public static final Selectors CLEAR = new Selectors(List.of("tenant", "group"));
-  public static final Selectors REDRIVE =
-      new Selectors(List.of("ids", "kind", "reference", "error", "older_than", "parent"));
+/// An empty value in such a field is often an unset variable, so it is refused. Protobuf cannot
+/// tell an empty list from an absent one, so its clients ask for that error with
+/// `require_selector`.
+public final class Selectors {
+  private Selectors() {}
 
-  /// Returns a warning for each selector that was sent with an empty value.
-  public List<String> warnings(Message request, RequestContext context) {
-    return request.getDescriptorForType().getFields().stream()
-        .filter(field -> names.contains(field.getJsonName()))
-        .filter(field -> context.isNamed(field) && isEmpty(request, field))
-        .map(field ->
-            "'%s' is empty, so it excludes no item. To refuse a request that selects all items, set require_selector."
-                .formatted(field.getJsonName()))
-        .toList();
+  /// @param names the fields' names in JSON
+  /// @throws ReplyException if one of these fields was sent with an empty value
+  public static void checkNotEmpty(Message request, RequestContext context, String... names) {
+    for (FieldDescriptor field : request.getDescriptorForType().getFields()) {
+      if (List.of(names).contains(field.getJsonName()) && isSentEmpty(request, context, field)) {
+        throw Refusals.invalid(
+            field.getJsonName()
+                + " is invalid; an empty value would select everything, so give a value or leave the field out");
+      }
+    }
   }
 
-  private static boolean isEmpty(Message request, FieldDescriptor field) {
-    return field.isRepeated()
-        ? request.getRepeatedFieldCount(field) == 0
-        : !request.hasField(field);
+  private static boolean isSentEmpty(
+      Message request, RequestContext context, FieldDescriptor field) {
+    if (field.isRepeated()) {
+      return context.isNamed(field) && request.getRepeatedFieldCount(field) == 0;
+    }
+    return (context.isNamed(field) || request.hasField(field))
+        && request.getField(field).equals(field.getDefaultValue());
   }
 
   /// Returns the error for a request that has `require_selector` and selects all items.

@@ -54,9 +54,11 @@ record ClearHandler(QueueLookup queues, PartitionCall<QueueClearRequest, Reply> 
     if (request.getRequireSelector() && (request.getTenant() + request.getGroup()).isEmpty()) {
       throw Selectors.selectsAll();
     }
+    Selectors.checkNotEmpty(request, context, "group");
+    if (request.getGroup().isEmpty()) { // A group can belong to no tenant.
+      Selectors.checkNotEmpty(request, context, "tenant");
+    }
     part.changeEach(queue, request, context);
-    return Refusals.DONE.toBuilder()
-        .addAllWarnings(Selectors.CLEAR.warnings(request, context))
-        .build();
+    return Refusals.DONE;
   }
 }

@@ -84,8 +84,9 @@ final class ScratchActions {
     if (!tenant.isEmpty()) {
       calls.produce(queue, calls.newItem().setTenant("stayer"));
     }
-    QueueClearRequest request =
-        QueueClearRequest.newBuilder().setQueueName(queue).setQueue(true).setTenant(tenant).build();
+    QueueClearRequest.Builder all =
+        QueueClearRequest.newBuilder().setQueueName(queue).setQueue(true);
+    QueueClearRequest request = (tenant.isEmpty() ? all : all.setTenant(tenant)).build();
     if (wipe(queue, tenant, () -> calls.operate(Call.QUEUE_CLEAR, queue, request))) {
       calls.produce(queue, calls.newItem().setTenant(tenant));
     }

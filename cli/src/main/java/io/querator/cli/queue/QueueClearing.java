@@ -22,15 +22,19 @@ record QueueClearing(QueratorClient client, String name, GroupFilter filter, boo
     RemovalOptions.Agreement agreed = removal.agree(output, "remove", count(), this::count);
     ItemCount count = agreed.count();
     if (!removal.isDryRun() && (count.items() > 0 || agreed.isUnlimited())) {
-      client.clear(
+      QueueClearRequest.Builder request =
           QueueClearRequest.newBuilder()
               .setQueueName(name)
               .setQueue(true)
               .setScheduled(true)
-              .setDestructive(leased)
-              .setTenant(filter.tenant())
-              .setGroup(filter.group())
-              .build());
+              .setDestructive(leased);
+      if (!filter.tenant().isEmpty()) {
+        request.setTenant(filter.tenant());
+      }
+      if (!filter.group().isEmpty()) {
+        request.setGroup(filter.group());
+      }
+      client.clear(request.build());
     }
     ObjectNode result = Json.object().put("queue_name", name).put("items", count.items());
     if (filter.isGiven()) {

@@ -91,7 +91,7 @@ public final class RedriveCommand extends NodeCommand {
   private @Nullable Duration olderThan;
 
   @Option(names = "--max", paramLabel = "N", description = "the maximum number of items to move")
-  private int max;
+  private @Nullable Integer max;
 
   @Option(
       names = "--rate",
@@ -177,10 +177,10 @@ public final class RedriveCommand extends NodeCommand {
         QueueRedriveRequest.newBuilder()
             .setDeadQueue(deadQueue)
             .setTo(to)
-            .setMax(max)
             .setRate(rate)
             .setDryRun(dryRun)
             .setByCause(dryRun && !exact && !output().isJson());
+    Optional.ofNullable(max).ifPresent(request::setMax);
     Optional.ofNullable(kind).ifPresent(request::setKind);
     Optional.ofNullable(reference).ifPresent(request::setReference);
     Optional.ofNullable(parent).ifPresent(request::setParent);

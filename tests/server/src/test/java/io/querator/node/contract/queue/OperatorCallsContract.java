@@ -5,7 +5,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import io.querator.client.Call;
-import io.querator.client.message.QueueRedriveResponse;
+import io.querator.client.message.QueueClearRequest;
+import io.querator.client.message.QueueRedriveRequest;
 import io.querator.client.message.QueuesPutResponse;
 import io.querator.client.message.StorageItemsSearchResponse;
 import io.querator.node.contract.Answer;
@@ -369,46 +370,50 @@ abstract class OperatorCallsContract {
   }
 
   @Test
-  void anEmptyTenantClearsAllTenantsWithAWarningUnlessASelectorIsRequired() {
+  void aClearWithAnEmptySelectorIsRefused() {
     TestQueue queue = queue(3);
     String items = "{'queue_name':'%s','items':[{'tenant':'x'},{'tenant':'y'},{'tenant':'z'}]}";
     ok(nodes.api(0), "queue.produce", items.formatted(queue.name()));
-    String clear = "{'queue_name':'%s','queue':true,'tenant':'%s','require_selector':%s}";
+    String clear = "{'queue_name':'%s','queue':true,".formatted(queue.name());
 
-    Answer refused = post(nodes.api(1), "queue.clear", clear.formatted(queue.name(), "", true));
-    Answer one = ok(nodes.api(1), "queue.clear", clear.formatted(queue.name(), "x", true));
-    int left = queue.total();
-    Answer all = ok(nodes.api(1), "queue.clear", clear.formatted(queue.name(), "", false));
+    for (String empty : List.of("'tenant':''", "'tenant':null", "'tenant':'y','group':''")) {
+      assertThat(post(nodes.api(1), "queue.clear", clear + empty + "}").text())
+          .contains("would select everything");
+    }
+    nodes
+        .api(1)
+        .refused(
+            Call.QUEUE_CLEAR,
+            QueueClearRequest.newBuilder().setQueueName(queue.name()).setQueue(true).setTenant(""));
+    ok(nodes.api(1), "queue.clear", clear + "'tenant':'x'}");
 
-    assertThat(refused.status()).isEqualTo(400);
-    assertThat(one.reply().getWarningsList()).isEmpty();
-    assertThat(left).isEqualTo(2);
-    assertThat(all.reply().getWarningsList())
-        .singleElement()
-        .asString()
-        .startsWith("'tenant' is empty");
-    assertThat(queue.total()).isZero();
+    assertThat(queue.total()).isEqualTo(2);
   }
 
   @Test
-  void emptyIdsRedriveAllItemsWithAWarningUnlessASelectorIsRequired() {
+  void aRedriveWithAnEmptySelectorIsRefused() {
     TestQueue dead = queue(1);
     TestQueue target = queue(1);
     dead.produce("a", "b");
     String redrive = "{'dead_queue':'%s','to':'%s',".formatted(dead.name(), target.name());
     ApiClient api = nodes.api(1);
 
-    Answer refused = post(api, "queue.redrive", redrive + "'ids':[],'require_selector':true}");
-    Answer some =
-        ok(api, "queue.redrive", redrive + "'kind':'','dry_run':true,'require_selector':true}");
-    Answer all = ok(api, "queue.redrive", redrive + "'ids':[]}");
+    for (String empty :
+        List.of(
+            "'ids':[]",
+            "'max':0",
+            "'parent':''",
+            "'older_than':''",
+            "'error':'','error_match':'contains'")) {
+      assertThat(post(api, "queue.redrive", redrive + empty + "}").text())
+          .contains("would select everything");
+    }
+    api.refused(
+        Call.QUEUE_REDRIVE,
+        QueueRedriveRequest.newBuilder().setDeadQueue(dead.name()).setTo(target.name()).setMax(0));
 
-    assertThat(refused.status()).isEqualTo(400);
-    assertThat(some.text()).doesNotContain("warnings");
-    assertThat(all.as(QueueRedriveResponse.getDefaultInstance()).getWarningsList())
-        .singleElement()
-        .asString()
-        .startsWith("'ids' is empty");
+    assertThat(dead.total()).isEqualTo(2);
+    ok(api, "queue.redrive", redrive + "'kind':''}");
     EVENTUALLY.until(() -> target.total() == 2);
   }
 

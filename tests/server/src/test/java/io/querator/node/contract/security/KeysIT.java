@@ -234,6 +234,8 @@ class KeysIT {
       ApiClient api = server.api();
       String[] admin = {"Authorization", "Bearer " + ADMIN};
       assertThat(api.json("/v1/namespaces.create", "{'name':'shop'}", admin).ok()).isTrue();
+      assertThat(api.json("/v1/apikeys.create", "{'permissions':['*'],'queues':[]}", admin).text())
+          .contains("would select everything");
       String scoped =
           api.json("/v1/apikeys.create", "{'namespace_scope':'shop','permissions':['*']}", admin)
               .as(APIKeyCreateResponse.getDefaultInstance())
