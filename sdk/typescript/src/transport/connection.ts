@@ -89,7 +89,7 @@ export class Connection {
           // A node takes seconds to report a held outbox, so the last attempt usually times out.
           throw held && error.code === 0 ? Object.assign(held, { outcome: error.outcome }) : error;
         }
-        if (error.code === 454 && call.fields?.after_outbox) held = error;
+        if (error.code === 454 && call.fields?.alias) held = error;
         await sleep(Math.min(pause, waitMax), undefined, { signal: this.#closed });
       }
     }

@@ -198,7 +198,7 @@ class Connection(ABC):
                         held.outcome = error.outcome
                         raise held from error
                     raise
-                if error.code == 454 and call.fields.get("after_outbox"):
+                if error.code == 454 and call.fields.get("alias"):
                     held = error
             await self._pause(min(pause, wait_max))
 

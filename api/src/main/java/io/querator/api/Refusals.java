@@ -138,7 +138,7 @@ public final class Refusals {
     return refusal.text().startsWith(SEARCH_TOO_LONG);
   }
 
-  /// Returns the error for a call with `after_outbox` whose job may still be in an outbox.
+  /// Returns the error for a call by alias whose job may still be in an outbox.
   public static ReplyException outboxBehind(String problem) {
     return retry(
         RefusalCode.UNAVAILABLE,

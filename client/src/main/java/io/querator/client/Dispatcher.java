@@ -94,7 +94,7 @@ final class Dispatcher implements AutoCloseable {
           Duration asked = remaining.compareTo(ATTEMPT_MIN) < 0 ? ATTEMPT_MIN : remaining;
           Q sent = first ? request : repeat.apply(request, asked);
           Attempt<A> attempt = send(route, call, sent, remaining.plus(time.margin()));
-          if (attempt instanceof Failure<A> failure && waitsForOutbox(request)) {
+          if (attempt instanceof Failure<A> failure && mayWaitForOutbox(request)) {
             // A node takes seconds to report a held outbox, so the last attempt usually times out.
             Answer busy = lastBusy.getAndSet(failure.kind() == Kind.BUSY ? failure.answer() : null);
             if (busy != null && failure.cause() instanceof TimeoutException) {
@@ -105,9 +105,10 @@ final class Dispatcher implements AutoCloseable {
         });
   }
 
-  private static boolean waitsForOutbox(Message request) {
-    var field = request.getDescriptorForType().findFieldByName("afterOutbox");
-    return field != null && request.hasField(field);
+  private static boolean mayWaitForOutbox(Message request) {
+    var type = request.getDescriptorForType();
+    return type.findFieldByName("afterOutbox") != null
+        && request.hasField(type.findFieldByName("alias"));
   }
 
   private <Q extends Message, A extends Message> Attempt<A> send(

@@ -55,7 +55,7 @@ public record CancelHandler(NodeService service, AfterOutbox afterOutbox)
       afterOutbox.await(
           queue, request.getAlias(), context, RequestTimeout.ofWorker(request.getRequestTimeout()));
     }
-    return new Run(service, queue, request, context).execute();
+    return new Run(service, afterOutbox, queue, request, context).execute();
   }
 
   private static void checkIds(QueueCancelRequest request, int count) {
@@ -70,6 +70,7 @@ public record CancelHandler(NodeService service, AfterOutbox afterOutbox)
   /// The state of one call.
   private static final class Run {
     private final NodeService service;
+    private final AfterOutbox afterOutbox;
     private final ServedQueue queue;
     private final QueueCancelRequest request;
     private final RequestContext context;
@@ -83,10 +84,12 @@ public record CancelHandler(NodeService service, AfterOutbox afterOutbox)
 
     private Run(
         NodeService service,
+        AfterOutbox afterOutbox,
         ServedQueue queue,
         QueueCancelRequest request,
         RequestContext context) {
       this.service = service;
+      this.afterOutbox = afterOutbox;
       this.queue = queue;
       this.request = request;
       this.context = context;
@@ -134,7 +137,7 @@ public record CancelHandler(NodeService service, AfterOutbox afterOutbox)
     private List<ItemId> requestedIds() {
       return request.getAlias().isEmpty()
           ? request.getIdsList().stream().map(ItemSearches::id).toList()
-          : routes.locate(queue, "", request.getAlias(), context, timeout).stream()
+          : afterOutbox.lookUp(queue, request.getAfterOutbox(), context, timeout, () -> routes.locate(queue, "", request.getAlias(), context, timeout)).stream()
               .map(Job::origin)
               .toList();
     }

@@ -3,6 +3,7 @@ package io.querator.api.item;
 import io.querator.api.CallHandler;
 import io.querator.api.QueueLookup;
 import io.querator.api.Refusals;
+import io.querator.api.ReplyException;
 import io.querator.api.RequestContext;
 import io.querator.api.field.Deadlines;
 import io.querator.api.field.RequestTimeout;
@@ -46,15 +47,24 @@ public final class FindItemHandler implements CallHandler<StorageItemsFindReques
     return partition;
   }
 
-  /// Like [#handle], and also applies `after_outbox`.
+  /// Like [#handle], and also finds a job whose outbox row has just been committed.
   CallHandler<StorageItemsFindRequest, QueueItem> with(AfterOutbox afterOutbox) {
     return (request, context) -> {
+      if (request.getAlias().isEmpty() && !request.getAfterOutbox()) {
+        return handle(request, context);
+      }
+      ServedQueue queue = queues.find(request.getQueueName(), context.access());
       if (request.getAfterOutbox()) {
-        ServedQueue queue = queues.find(request.getQueueName(), context.access());
         afterOutbox.await(queue, request.getAlias(), context, timeout(request));
       }
-      return handle(request, context);
+      return afterOutbox
+          .lookUp(queue, request.getAfterOutbox(), context, timeout(request), () -> locateAndRead(queue, request, context))
+          .orElseThrow(() -> unknownAlias(request));
     };
+  }
+
+  private static ReplyException unknownAlias(StorageItemsFindRequest request) {
+    return Refusals.invalid(RefusalCode.NO_ITEM, "invalid alias; '" + request.getAlias() + "' does not exist");
   }
 
   @Override
@@ -62,10 +72,7 @@ public final class FindItemHandler implements CallHandler<StorageItemsFindReques
     ServedQueue queue = queues.find(request.getQueueName(), context.access());
     if (!request.getAlias().isEmpty()) {
       return locateAndRead(queue, request, context)
-          .orElseThrow(() ->
-              Refusals.invalid(
-                  RefusalCode.NO_ITEM,
-                  "invalid alias; '" + request.getAlias() + "' does not exist"));
+          .orElseThrow(() -> unknownAlias(request));
     }
     ItemId id = ItemSearches.id(request.getId());
     Optional<QueueItem> found =

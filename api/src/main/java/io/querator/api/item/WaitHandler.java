@@ -146,12 +146,10 @@ final class WaitHandler implements CallHandler<QueueWaitRequest, QueueItem> {
   private QueueItem await(
       ServedQueue queue, QueueWaitRequest request, Duration timeout, RequestContext context) {
     context.releaseBody();
-    if (request.getAfterOutbox()) {
-      afterOutbox.await(
-          queue,
-          request.getAlias(),
-          context,
-          timeout.compareTo(READ_TIMEOUT) < 0 ? READ_TIMEOUT : timeout);
+    Duration outboxTimeout = timeout.compareTo(READ_TIMEOUT) < 0 ? READ_TIMEOUT : timeout;
+    boolean hasSeenOutbox = request.getAfterOutbox();
+    if (hasSeenOutbox) {
+      afterOutbox.await(queue, request.getAlias(), context, outboxTimeout);
     }
     AtomicBoolean left = watchClient(timeout, context);
     while (true) {
@@ -161,6 +159,11 @@ final class WaitHandler implements CallHandler<QueueWaitRequest, QueueItem> {
             .access()
             .recheck(queue.record().namespace(), queue.name(), deadlines.calendar().instant());
         boolean mayArrive = isGone(item) && !request.getAlias().isEmpty();
+        if (mayArrive && !hasSeenOutbox) {
+          afterOutbox.await(queue, request.getAlias(), context, outboxTimeout);
+          hasSeenOutbox = true;
+          continue;
+        }
         if ((isAnswer(item, request) && !mayArrive)
             || left.get()
             || context.time().left(timeout).isZero()) {

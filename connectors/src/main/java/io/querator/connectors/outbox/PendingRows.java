@@ -158,7 +158,7 @@ final class PendingRows implements AutoCloseable {
       (e instanceof StorageException ? log.atWarn() : log.atError().setCause(e))
           .addKeyValue("outbox", source.name())
           .addKeyValue("error", e.getMessage())
-          .log("cannot read an outbox for a call with after_outbox");
+          .log("cannot read an outbox for a call by alias");
       Sleep.forDuration(RECONNECT_PAUSE);
     }
   }

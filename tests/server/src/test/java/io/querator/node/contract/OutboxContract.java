@@ -194,6 +194,32 @@ public abstract class OutboxContract {
     }
   }
 
+  @Test
+  void aCallWaitsForTheOutboxBeforeItReportsAnUnknownAlias() {
+    try (QueratorClient client = server.client()) {
+      String queue = "aliased-" + UUID.randomUUID();
+      client.putQueue(QueuesPutRequest.newBuilder().setQueueName(queue).setKeep("1h").build());
+
+      application.commit(Row.of(queue, "", "{'alias': 'a'}"));
+      var cancel = QueueCancelRequest.newBuilder().setQueueName(queue).setAlias("a");
+      assertThat(client.cancel(cancel.build()).getItems(0).getState()).isEqualTo("cancelled");
+
+      application.commit(Row.of(queue, "", "{'alias': 'b'}"));
+      var signal = QueueSignalRequest.newBuilder().setQueueName(queue).setAlias("b").setName("go");
+      assertThat(client.signal(signal.build()).getCreated()).isTrue();
+
+      application.commit(Row.of(queue, "", "{'alias': 'c'}"));
+      var find = StorageItemsFindRequest.newBuilder().setQueueName(queue).setAlias("c");
+      assertThat(client.findItem(find.build()).getState()).isEqualTo("waiting");
+
+      application.commit(Row.of(queue, "", "{'alias': 'd'}"));
+      var wait = QueueWaitRequest.newBuilder().setQueueName(queue).setAlias("d");
+      assertThat(client.waitFor(wait.build()).getState()).isEqualTo("waiting");
+
+      assertThat(client.cancel(cancel.setAlias("none").build()).getItems(0).getState()).isEqualTo("gone");
+    }
+  }
+
   public static void seesCommittedRows(QueratorClient client, TestOutbox application) {
     String queue = "aliased-" + UUID.randomUUID();
     client.putQueue(QueuesPutRequest.newBuilder().setQueueName(queue).setKeep("1h").build());
