@@ -112,9 +112,6 @@ def test_a_task_replaces_only_its_own_jobs(simulation, caplog):
     assert simulation.fake.items("shop")[-1].unique_key == "invoice:7"
     assert caplog.text == ""
 
-    simulation.client.produce("shop", 1, kind="reindex", group="order", replace=True)
-    assert "replace without a unique_key" in caplog.text
-
 
 def test_an_unknown_kind_is_given_back(caplog):
     for worker in (tasks, Worker("shop", {"old": repr}, unknown_kind_delay=10)):

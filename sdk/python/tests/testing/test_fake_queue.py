@@ -69,11 +69,13 @@ def test_it_skips_the_items_that_a_node_skips(client, queue):
         NewItem("again", group="order", unique_key="receipt"),
         NewItem("no group", unique_key="receipt"),
         NewItem("again", unique_key="receipt", unique="done"),
-        NewItem("by group", group="order", unique="waiting"),
+        NewItem("no key", group="order", unique="waiting"),
+        NewItem("other kind", group="order", unique="waiting", kind="other"),
+        NewItem("again", group="order", unique="done"),
     ]
     for each in (client, Client(transport=FakeQueue())):
         duplicates = [produced.duplicate for produced in each.produce_all(queue, items)]
-        assert duplicates == [False, False, True, False, True, True]
+        assert duplicates == [False, False, True, False, True, False, False, True]
 
 
 def test_it_records_schedules_and_accepts_declarations():

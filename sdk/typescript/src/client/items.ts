@@ -3,7 +3,6 @@ import { types } from "node:util";
 import { durationText, optionalDuration } from "../base/durations.js";
 import type { QueueProduceItem } from "../base/messages.js";
 import { checkOptions, finite, type OptionNames } from "../base/option-checks.js";
-import { warnOnce } from "../base/warnings.js";
 import { writeAttributes, type Attribute } from "../values/attributes.js";
 import { encode } from "../values/payloads.js";
 
@@ -34,7 +33,8 @@ export interface ItemOptions {
   group?: string;
   /**
    * The deduplication key: items with the same tenant, group and key are duplicates. With a key, `unique` defaults to
-   * `waiting` and `group` to the key. Without a key, any item of the same tenant and group is a duplicate.
+   * `waiting` and `group` to the key. Without a key, the duplicates are the items of the same tenant, group and kind
+   * that also have `unique` or `replace` and no key.
    */
   uniqueKey?: string;
   /** Skips the item if a duplicate is `waiting`, is not `done`, or was added within this many milliseconds. */
@@ -103,11 +103,6 @@ function isLeased(item: object): boolean {
 export function writeItem(payload: unknown, item: ItemOptions): QueueProduceItem {
   const { kind, reference, headers, priority, tenant, group, replace } = item;
   if (headers && Symbol.iterator in Object(headers)) throw new TypeError("headers must be a plain object");
-  if (replace && kind && group && !item.uniqueKey) {
-    warnOnce(
-      "replace without uniqueKey replaces a waiting item of any kind in the group; set uniqueKey, or use a task",
-    );
-  }
   // Fields that are `undefined` would make the item much slower to copy and to serialize.
   const written: QueueProduceItem = {};
   if (kind !== undefined) written.kind = kind;

@@ -288,11 +288,17 @@ export class FakeStore {
   }
 
   #isDuplicate(queue: string, item: QueueProduceItem, other: FakeJob): boolean {
-    const { unique = "waiting", unique_key, replace, protect_started } = item;
-    if (groupOf(queue, item) !== other.group || (unique_key && unique_key !== other.item.unique_key)) return false;
+    const { unique = "waiting", replace, protect_started } = item;
+    if (groupOf(queue, item) !== other.group || keyOf(item) !== keyOf(other.item)) return false;
     if (replace || unique === "waiting") return other.countsAsWaiting(protect_started);
     return unique === "done" ? !other.ending && !other.cancelled : this.now < other.addedAt + parseDuration(unique);
   }
+}
+
+/** A unique item without a key gets the key of its kind, as on a node. */
+function keyOf({ unique_key, unique, replace, kind = "" }: QueueProduceItem): string {
+  if (unique_key) return unique_key;
+  return unique || replace ? `querator:kind:${kind}` : "";
 }
 
 function groupOf(queue: string, { tenant, group, unique_key }: QueueProduceItem): string | undefined {

@@ -4,7 +4,7 @@ import { Client, Dead, newAlias, Tasks, TaskWorker } from "querator";
 import { FakeQueue, runItem, runOutboxRow } from "querator/testing";
 import * as v from "valibot";
 import { z } from "zod";
-import { forward, listen, nodeTest, processWarnings, refusal, tapped, until } from "../support.js";
+import { forward, listen, nodeTest, refusal, tapped, until } from "../support.js";
 import { bothTest, taskTest } from "../worlds.js";
 
 bothTest("schemas check and convert payloads and results", async ({ client, tasks, serve, result }) => {
@@ -58,12 +58,6 @@ bothTest("a task replaces only its own jobs", async ({ tasks }) => {
     "waiting",
   ]);
   assert.deepEqual([again.duplicate, again.id], [true, jobs[2].id]);
-});
-
-test("a plain replace that can remove another kind causes a warning", async (t) => {
-  const warnings = processWarnings(t);
-  await new FakeQueue().client.produce("q", 1, { kind: "reindex", group: "g", replace: true });
-  assert.match(warnings.join(), /any kind in the group/);
 });
 
 taskTest("a job of an unknown kind waits for a newer worker", async ({ tasks, serve, reaches, warnings }) => {

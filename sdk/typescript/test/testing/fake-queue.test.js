@@ -53,10 +53,12 @@ nodeTest("FakeQueue skips the items that a node skips", async ({ client, queue }
     { uniqueKey: "receipt" },
     { uniqueKey: "receipt", unique: "done" },
     { group: "order", unique: "waiting" },
+    { group: "order", unique: "waiting", kind: "other" },
+    { group: "order", unique: "done" },
   ].map((options) => ({ payload: 1, ...options }));
   for (const each of [client, new FakeQueue().client]) {
     const duplicates = (await each.produceAll(queue, items)).map((produced) => produced.duplicate);
-    assert.deepEqual(duplicates, [false, false, true, false, true, true]);
+    assert.deepEqual(duplicates, [false, false, true, false, true, false, false, true]);
   }
 });
 

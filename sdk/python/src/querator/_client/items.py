@@ -1,14 +1,12 @@
 """Items as producers see them, and the types that report a failed or cancelled attempt."""
 
 import base64
-import functools
 from collections.abc import Mapping
 from dataclasses import KW_ONLY, dataclass
 from datetime import datetime
 from typing import Any, Literal
 
 from .._base.durations import Duration, as_text
-from .._base.log import warn
 from .._values.attributes import Attributes, write_attributes
 from .._values.payloads import to_json
 
@@ -41,8 +39,8 @@ class NewItem:
     unique_key: str = ""
     """The deduplication key: items with the same tenant, group and key are duplicates.
 
-    With a key, `unique` defaults to `waiting` and `group` to the key. Without a key, any item of the same
-    tenant and group is a duplicate.
+    With a key, `unique` defaults to `waiting` and `group` to the key. Without a key, the duplicates are
+    the items of the same tenant, group and kind that also have `unique` or `replace` and no key.
     """
     unique: Literal["waiting", "done"] | Duration | None = None
     """Skips the item if a duplicate is `waiting`, is not `done`, or was added this recently."""
@@ -133,11 +131,6 @@ def write_delay(delay: Duration | datetime) -> dict[str, str]:
     return {"enqueue_at": delay.isoformat()}
 
 
-@functools.lru_cache(maxsize=256)
-def _warn_once_of_replace(kind: str) -> None:
-    warn("replace without a unique_key can delete a waiting item of any kind in its group", kind=kind)
-
-
 def _write_flow(item: NewItem, fields: dict[str, Any]) -> None:
     if item.tenant != "":
         fields["tenant"] = item.tenant
@@ -149,8 +142,6 @@ def _write_flow(item: NewItem, fields: dict[str, Any]) -> None:
         fields["unique"] = _write_unique(item.unique)
     if item.replace:
         fields["replace"] = True
-        if item.group and not item.unique_key:
-            _warn_once_of_replace(str(item.kind))
     if item.max_delay is not None:
         fields["max_delay"] = as_text("max_delay", item.max_delay)
     if item.protect_started and (

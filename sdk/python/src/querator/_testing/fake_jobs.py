@@ -185,10 +185,10 @@ class FakeJobs:
         return job, False
 
     def _duplicates(self, job: FakeJob, other: FakeJob) -> bool:
-        key, unique = job.fields.get("unique_key"), job.fields.get("unique", "waiting")
+        unique = job.fields.get("unique", "waiting")
         if (job.queue, job.group) != (other.queue, other.group):
             return False
-        if key and key != other.fields.get("unique_key"):
+        if _unique_key(job.fields) != _unique_key(other.fields):
             return False
         if unique == "waiting":
             return self._is_waiting_duplicate(job, other)
@@ -329,3 +329,9 @@ class FakeJobs:
         parent.reports[number] = {"part": number, "origin": job.id, **outcome}
         if len(parent.reports) == len(parent.parts):
             self._wake(parent)
+
+
+def _unique_key(fields: Json) -> str:
+    """A unique item without a key gets the key of its kind, as on a node."""
+    is_unique = fields.get("unique") or fields.get("replace")
+    return fields.get("unique_key") or (f"querator:kind:{fields.get('kind', '')}" if is_unique else "")

@@ -23,7 +23,20 @@ public final class ItemFlows {
     int priority = FlowFields.priority(item.hasPriority(), item.getPriority());
     ItemFlow flow =
         checked(new ItemFlow(priority, item.getTenant(), item.getGroup(), item.getUniqueKey()));
-    return hasPartitionScope(item) ? new ItemFlow(priority, flow.tenant(), flow.group()) : flow;
+    if (hasPartitionScope(item)) {
+      return new ItemFlow(priority, flow.tenant(), flow.group());
+    }
+    boolean needsKey = isUnique(item) && flow.uniqueKey().isEmpty() && !flow.group().isEmpty();
+    return needsKey ? flow.withKeyOfKind(item.getKind()) : flow;
+  }
+
+  private static boolean isUnique(QueueProduceItem item) {
+    return item.getReplace()
+        || switch (item.getUnique()) {
+          case "" -> !item.getUniqueKey().isEmpty();
+          case "off" -> false;
+          default -> true;
+        };
   }
 
   private static boolean hasPartitionScope(QueueProduceItem item) {
@@ -84,18 +97,17 @@ public final class ItemFlows {
   /// Returns the item's deduplication rule, or null if the item is always added.
   public static @Nullable Unique unique(QueueProduceItem item) {
     long maxDelayMicros = maxDelayMicros(item);
-    String text = item.getUnique();
-    boolean replace = item.getReplace();
-    boolean hasKey = !item.getUniqueKey().isEmpty();
-    if (!replace && (text.equals("off") || (text.isEmpty() && !hasKey))) {
+    if (!isUnique(item)) {
       return null;
     }
-    if (item.getGroup().isEmpty() && !hasKey) {
+    if (item.getGroup().isEmpty() && item.getUniqueKey().isEmpty()) {
       throw Refusals.invalidField(
           "group is invalid; 'unique' and 'replace' need one, which says what items are the same",
           "unique_key",
           "give a unique_key or a group");
     }
+    String text = item.getUnique();
+    boolean replace = item.getReplace();
     Unique unique =
         switch (text) {
           case "", "waiting", "off" -> new Unique(Unique.While.WAITING, 0, replace, maxDelayMicros);

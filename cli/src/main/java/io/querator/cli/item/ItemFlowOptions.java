@@ -27,7 +27,7 @@ final class ItemFlowOptions {
       names = "--unique-key",
       paramLabel = "KEY",
       description =
-          "the deduplication key, which implies --unique waiting; without it, all items of a group are duplicates")
+          "the deduplication key, which implies --unique waiting; without it, the unique items of one group and kind are duplicates")
   private String uniqueKey = "";
 
   @Option(names = "--replace", description = "replace a waiting duplicate")

@@ -254,7 +254,7 @@ final class FakeQueueState {
     return byId.values().stream()
         .filter(other -> !other.hasEnded())
         .filter(other -> FakeItems.group(other.item).equals(FakeItems.group(job.item)))
-        .filter(other -> key.isEmpty() || key.equals(other.item.getUniqueKey()))
+        .filter(other -> key.equals(other.item.getUniqueKey()))
         .filter(counts)
         .findFirst();
   }
@@ -280,6 +280,14 @@ final class FakeQueueState {
     return !timeout.equals(EXPIRE_TIMEOUT_DEFAULT) && !end.minus(timeout).isBefore(start);
   }
 
+  /// A unique item without a key gets the key of its kind, as on a node.
+  private static String uniqueKey(QueueProduceItem item) {
+    boolean isUnique = item.getReplace() || !item.getUnique().isEmpty();
+    return isUnique && item.getUniqueKey().isEmpty()
+        ? "querator:kind:" + item.getKind()
+        : item.getUniqueKey();
+  }
+
   static QueueLeaseItem leased(QueueProduceItem item, int number) {
     return QueueLeaseItem.newBuilder()
         .setId("item-" + number)
@@ -294,7 +302,7 @@ final class FakeQueueState {
         .setPriority(item.hasPriority() ? item.getPriority() : Limits.PRIORITY_DEFAULT)
         .setTenant(item.getTenant())
         .setGroup(item.getGroup().isEmpty() ? item.getUniqueKey() : item.getGroup())
-        .setUniqueKey(item.getUniqueKey())
+        .setUniqueKey(uniqueKey(item))
         .setAlias(item.getAlias())
         .setBytes(item.getUtf8().isEmpty() ? item.getBytes() : item.getUtf8Bytes())
         .build();

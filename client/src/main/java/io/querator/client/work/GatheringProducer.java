@@ -38,7 +38,6 @@ final class GatheringProducer implements Producer {
   private final CompletableFuture<Boolean> ended = new CompletableFuture<>();
   private final Thread sender;
   private final AtomicBoolean failing = new AtomicBoolean();
-  private final AtomicBoolean warnedOfReplace = new AtomicBoolean();
 
   /// @param declaration creates the queue if it is missing, unless this is null
   GatheringProducer(
@@ -98,7 +97,6 @@ final class GatheringProducer implements Producer {
     Telemetry.Operation send = telemetry.send(items.size());
     List<QueueProduceItem> messages = new ArrayList<>(items.size());
     for (NewItem item : items) {
-      warnOfBroadReplace(item.message());
       // A keyed repeat needs identical headers but has a new span, so only the call gets the trace.
       messages.add(
           key.isEmpty() ? TraceHeaders.add(item.message(), send.context()) : item.message());
@@ -110,16 +108,6 @@ final class GatheringProducer implements Producer {
       fail(pending, e);
     }
     return pending.answer();
-  }
-
-  private void warnOfBroadReplace(QueueProduceItem item) {
-    if (item.getReplace()
-        && item.getUniqueKey().isEmpty()
-        && !item.getKind().isEmpty()
-        && !warnedOfReplace.getAndSet(true)) {
-      Log.warn(
-          "replace() also removes items of other kinds from the group; add a uniqueKey", queue);
-    }
   }
 
   private boolean onSender() {

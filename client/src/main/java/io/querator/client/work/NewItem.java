@@ -164,7 +164,7 @@ public final class NewItem {
   }
 
   /// The deduplication key: items with the same tenant, group and key are duplicates. Without a
-  /// key, any item of the same tenant and group is a duplicate. A key implies [#uniqueWhileWaiting]
+  /// key, they are the unique items of the same tenant, group and kind that have no key either. A key implies [#uniqueWhileWaiting]
   /// unless you choose another rule, and serves as the group if there is none.
   public NewItem uniqueKey(String value) {
     return with(message.toBuilder().setUniqueKey(encodable("uniqueKey", value)));
@@ -189,8 +189,7 @@ public final class NewItem {
     return with(message.toBuilder().setUnique(value));
   }
 
-  /// Makes this item replace a waiting [duplicate][#uniqueKey]. Add a [#delay] to debounce. Without
-  /// a key, it replaces a waiting item of its group even if that has another kind.
+  /// Makes this item replace a waiting [duplicate][#uniqueKey]. Add a [#delay] to debounce.
   public NewItem replace() {
     return with(message.toBuilder().setReplace(true));
   }

@@ -127,7 +127,7 @@ final class FakeQueueTest {
           }
         };
     Worker worker = Worker.builder(client, "q").handle(Codec.text(), failsOnce).build();
-    queue.produce(NewItem.text("replaced").group("g"));
+    queue.produce(NewItem.text("replaced").group("g").replace());
     queue.produce(NewItem.text("b").group("g"));
     queue.produce(NewItem.text("a").group("g").replace());
     queue.produce(NewItem.text("other").group("g").tenant("t"));
@@ -156,6 +156,16 @@ final class FakeQueueTest {
     assertThat(first).extracting(Produced::duplicate).containsExactly(false, true, true);
     assertThat(whileRunning).extracting(Produced::duplicate).containsExactly(true, true, false);
     assertThat(queue.items()).hasSize(2);
+  }
+
+  @Test
+  void withoutAKeyLeavesOutOnlyUniqueItemsOfTheSameKind() {
+    NewItem plain = NewItem.text("").group("g");
+    NewItem unique = plain.uniqueWhileWaiting();
+
+    assertThat(queue.produceAll(List.of(plain, unique, unique.kind("other"), unique)))
+        .extracting(Produced::duplicate)
+        .containsExactly(false, false, false, true);
   }
 
   @Test

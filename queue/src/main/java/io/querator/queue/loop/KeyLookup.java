@@ -29,7 +29,7 @@ final class KeyLookup {
   final IdentityHashMap<NewItem, ItemIdentity> identities = new IdentityHashMap<>(0);
 
   void addUnique(NewItem item) {
-    unique.addAll(identities.computeIfAbsent(item, ItemIdentity::of).keys());
+    unique.addAll(identities.computeIfAbsent(item, ItemIdentity::of).keysToRead());
   }
 
   boolean isEmpty() {

@@ -146,6 +146,7 @@ final class Duplicates {
           });
     }
     unleased.putAll(followKeys(wanted));
+    followGroupKeys(wanted).forEach(unleased::putIfAbsent);
     unleased.keySet().retainAll(wanted);
     // A part of a cancelled job has not ended yet, but will never be delivered.
     unleased.values().removeIf(head -> turn.cancels().isCancelled(StoredItem.withoutContent(head)));
@@ -178,6 +179,25 @@ final class Duplicates {
           && turn.rows().waits(head)
           && (head.isScheduled() || (!identity.uniqueKey().isEmpty() && !turn.isExpired(head)))) {
         found.put(identity, head);
+      }
+    });
+    return found;
+  }
+
+  /// Finds the delayed unique items that were stored without the key of their kind, and to which
+  /// only the key of their group points. A reschedule writes such a key for any item, so an item
+  /// that has moved does not count.
+  private Map<ItemFlow, ItemHead> followGroupKeys(Set<ItemFlow> wanted) {
+    List<ItemFlow> byKind = wanted.stream().filter(ItemFlow::hasKeyOfKind).toList();
+    Map<ItemFlow, ItemHead> delayed =
+        followKeys(byKind.stream().map(GroupSearch::group).collect(Collectors.toSet()));
+    Map<ItemFlow, ItemHead> found = new HashMap<>();
+    delayed.forEach((group, head) -> {
+      // The kind is stored with the payload, so reading one row at a time bounds the memory.
+      StoredItem item =
+          turn.rows().withContents(List.of(StoredItem.withoutContent(head))).getFirst();
+      if (item.extra().origin().isEmpty()) {
+        found.put(group.withKeyOfKind(item.content().kind()), head);
       }
     });
     return found;

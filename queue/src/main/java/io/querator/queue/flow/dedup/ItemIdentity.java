@@ -1,6 +1,7 @@
 package io.querator.queue.flow.dedup;
 
 import io.querator.queue.AddCommand.NewItem;
+import io.querator.queue.flow.GroupSearch;
 import io.querator.storage.item.ItemExtra;
 import io.querator.storage.item.ItemFlow;
 import io.querator.storage.item.Subqueue;
@@ -8,6 +9,7 @@ import io.querator.storage.state.KeyHash;
 import io.querator.storage.state.SqsNames;
 import io.querator.storage.state.UniqueRecord;
 import java.util.List;
+import java.util.stream.Stream;
 
 /// What a new item has in common with its duplicates. A turn computes it once for each item,
 /// because that takes parsing and hashing.
@@ -22,6 +24,15 @@ public record ItemIdentity(ItemFlow flow, List<KeyHash> keys) {
         ItemExtra.decode(item.content().extra()).flow().withPriority(Subqueue.PRIORITY_NORMAL);
     Unique unique = item.unique();
     return new ItemIdentity(flow, unique == null ? List.of() : keys(flow, unique.partitionKey()));
+  }
+
+  /// Returns the [#keys], and the key of the whole group if the item has the key of its kind.
+  /// Partitions can hold such group keys for unique items that were stored without a key.
+  public List<KeyHash> keysToRead() {
+    return flow.hasKeyOfKind()
+        ? Stream.concat(keys.stream(), Stream.of(UniqueRecord.hash(GroupSearch.group(flow))))
+            .toList()
+        : keys;
   }
 
   /// An SQS message always has a key for its own group, so that a repeat is still recognized after

@@ -34,7 +34,7 @@ import org.jspecify.annotations.Nullable;
 /// Executes a produce that has [Unique] items. Each item is added, skipped as a duplicate, or
 /// replaces a waiting item. Owned by the partition loop; lives for one command.
 ///
-/// For example, if an item of the group `reindex` is waiting, a new unique item of that group is
+/// For example, if an item with the key `reindex` is waiting, a new item with that key is
 /// skipped, and the result has the id of the waiting item.
 public final class UniqueProduce {
   private final TurnContext turn;
@@ -136,7 +136,7 @@ public final class UniqueProduce {
   /// Returns the id of the existing item that a new item would duplicate, or null.
   private @Nullable ItemId original(ItemIdentity identity, Unique unique) {
     if (unique.during() == Unique.While.WITHIN) {
-      for (KeyHash hash : identity.keys()) {
+      for (KeyHash hash : identity.keysToRead()) {
         KeyEntry key = UniqueKeys.find(hash, incoming);
         UniqueRecord last = key == null ? null : UniqueRecord.decode(key);
         if (last != null && last.until() > turn.now() + memory.clockOffset) {

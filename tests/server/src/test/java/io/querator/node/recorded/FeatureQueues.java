@@ -64,7 +64,6 @@ public final class FeatureQueues extends QueueCalls {
   private void finishFlow() {
     produce(
         "flow",
-        "{'utf8':'duplicate','group':'u','unique':'done'}",
         "{'utf8':'replacement','group':'r','replace':true}");
     assertThat(lease("flow"))
         .containsExactlyInAnyOrder("urgent", "b1", "unique", "replacement", "idle")

@@ -14,6 +14,7 @@ import io.querator.client.message.QueueProduceRequest;
 import io.querator.client.message.Reply;
 import io.querator.client.message.StorageItem;
 import io.querator.client.message.StorageItemsImportRequest;
+import io.querator.client.message.StorageItemsRunRequest;
 import io.querator.node.contract.Answer;
 import io.querator.node.contract.Encoding;
 import io.querator.node.contract.SharedServer;
@@ -65,13 +66,44 @@ public class GroupsIT {
             Call.QUEUE_PRODUCE,
             queue
                 .produceRequest()
-                .addItems(item("a"))
+                .addItems(item("a").setUnique("waiting"))
                 .addItems(item("b").setUnique("done"))
                 .addItems(item("c").setReplace(true)));
 
     assertThat(reply.getDuplicatesList()).containsExactly(1);
     assertThat(reply.getIds(1)).isEqualTo(reply.getIds(0));
     assertThat(payloads(queue.lease(10))).containsExactly("c");
+  }
+
+  @Test
+  void withoutAKeyMatchesOnlyUniqueItemsOfTheSameKind() {
+    TestQueue queue = server.queue();
+    String longKind = "k".repeat(2_000);
+    queue.produce(item("invoice").setKind("mail").build());
+    queue.produce(item("report").setKind(longKind).setUnique("done").build());
+    queue.produce(item("reminder 1").setKind("mail").setReplace(true).build());
+
+    queue.produce(item("reminder 2").setKind("mail").setReplace(true).build());
+    queue.produce(item("report again").setKind(longKind).setUnique("waiting").build());
+    queue.produce(item("audit").setKind(longKind.substring(1)).setUnique("1h").build());
+
+    assertThat(queue.items())
+        .allSatisfy(item -> assertThat(item.getUniqueKey()).hasSizeLessThan(500))
+        .map(item -> item.getPayload().toStringUtf8())
+        .containsExactly("invoice", "report", "reminder 2", "audit");
+  }
+
+  @Test
+  void withoutAKeyDoesNotReplaceAPlainItemThatWasRescheduled() {
+    TestQueue queue = server.queue();
+    String id = all(Call.QUEUE_PRODUCE, queue.produceRequest().addItems(item("invoice"))).getIds(0);
+    all(
+        Call.STORAGE_ITEMS_RUN,
+        StorageItemsRunRequest.newBuilder().setQueueName(queue.name()).addIds(id).setDelay("1h"));
+
+    queue.produce(item("reminder").setReplace(true).build());
+
+    assertThat(queue.scheduled()).hasSize(1);
   }
 
   @Test

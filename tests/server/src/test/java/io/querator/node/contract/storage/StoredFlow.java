@@ -21,7 +21,7 @@ final class StoredFlow {
             .addItems(item("a1"))
             .addItems(item("a2"))
             .addItems(item("b1"))
-            .addItems(item("b2"))
+            .addItems(item("b2").setUnique("waiting"))
             .addItems(item("c1").setReplace(true).setDelay("1h"))
             .addItems(item("c2").setReplace(true).setDelay("1h"))
             .addItems(item("d1").setUnique("1h")));
