@@ -54,18 +54,13 @@ def test_tasks_protect_a_sleeping_job_unless_they_opt_out(protect_started: bool 
         assert first.phase() == phase
 
 
-def test_only_jobs_on_which_protect_started_has_an_effect_send_it() -> None:
-    fake = FakeQueue()
-    task = Tasks("q", client=Client(transport=fake)).task(name="t")(lambda: None)
+def test_sends_protect_started_only_where_it_has_an_effect() -> None:
+    def sent(**options: Any) -> bool | None:
+        return json.loads(outbox_row("q", 1, group="g", **options).options).get("protect_started")
 
-    task.enqueue()
-    task.using(group="g").enqueue()
-    task.using(unique="done").enqueue()
-    task.using(unique_key="a", unique=1).enqueue()
-    task.using(unique_key="b").enqueue()
-    task.using(unique_key="c", replace=True).enqueue()
-
-    assert [each.protect_started for each in fake.items("q")] == [False] * 4 + [True] * 2
+    assert [sent(), sent(unique="done"), sent(unique_key="a", unique=1)] == [None] * 3
+    assert [sent(unique_key="b"), sent(replace=True)] == [True] * 2
+    assert sent(replace=True, protect_started=False) is False
 
 
 def test_a_dead_job_stores_a_signal_for_its_resume(world: Callable[..., World]) -> None:

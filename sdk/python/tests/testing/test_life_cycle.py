@@ -61,7 +61,7 @@ class Trial:
                 self.call("storage/items.delete", {"ids": ["$id"]})
             elif self.takes("time_out"):
                 self.open_part = self.call("queue.parts", {"id": "$id", "open": True})["items"][0]["origin"]
-                self.call("storage/items.run", {"ids": ["$id"]})
+                self.call("storage/items.run", {"ids": ["$id"], "protect_joins": False})
             elif self.takes("end_part"):
                 part = self.call("queue.parts", {"id": "$id", "open": True})["items"][0]
                 self.call("queue.cancel", {"queue_name": "parts", "ids": [part["origin"]]})

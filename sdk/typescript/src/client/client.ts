@@ -291,7 +291,7 @@ export class Client {
       throw new TypeError("pass the time as { at: date }");
     }
     const when = writeTime(time);
-    // Without a time, the call would end a wait for parts, and the job's `gather` would fail.
+    // Previous release: its nodes take an absent `protect_joins` for false, and would end a wait for parts.
     const fields = { queue_name: queue, ids, ...((when.delay ?? when.enqueue_at) ? when : { protect_joins: true }) };
     const answer = await this.call<messages.StorageItemsRunResponse>("storage/items.run", fields);
     return { skipped: answer.skipped ?? [], notFound: answer.not_found ?? [] };

@@ -44,8 +44,8 @@ export interface ItemOptions {
   /** With `replace`: how long the work may be put off, counted from the first item. */
   maxDelayMs?: number;
   /**
-   * A duplicate that has begun its workflow counts as running, even while it waits for a signal or sleeps. It is then not
-   * replaced, and this item runs after it. Default: true for tasks.
+   * A duplicate that has begun its workflow counts as running, even while it waits for a signal or sleeps. It is not
+   * replaced, and this item runs after it. Default: true. With false, `replace` deletes such a job.
    */
   protectStarted?: boolean;
 }

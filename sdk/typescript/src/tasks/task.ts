@@ -198,6 +198,7 @@ export class Task<P, R = unknown, PO = Stored<P>, RO = Stored<R>> {
     });
     if (!options.uniqueKey && options.unique === undefined && !options.replace) return item;
     const uniqueKey = options.uniqueKey ? `${kind}:${options.uniqueKey}` : kind;
+    // Previous release: its nodes take an absent `protect_started` for false.
     return { ...item, uniqueKey, protectStarted: options.protectStarted ?? true };
   }
 

@@ -115,7 +115,7 @@ export class JobCalls {
       const job = this.store.find({ queue_name, id });
       const phase = job?.phase(this.store.now) ?? "gone";
       if (!job) not_found.push(id);
-      else if (movable.includes(phase) && phase === "waiting_for_parts" && protect_joins) waiting_for_parts.push(id);
+      else if (movable.includes(phase) && phase === "waiting_for_parts" && protect_joins !== false) waiting_for_parts.push(id);
       else if (movable.includes(phase)) {
         job.moveTo(this.store.dueAt({ delay, enqueue_at }));
         continue;

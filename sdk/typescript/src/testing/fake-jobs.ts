@@ -72,7 +72,7 @@ export class FakeJob {
   }
 
   /** Whether a new item with `unique: "waiting"` or `replace` applies to it. A job within its workflow counts as running. */
-  countsAsWaiting(protectStarted = false): boolean {
+  countsAsWaiting(protectStarted = true): boolean {
     if (this.ending || this.interrupt || this.lastWait === "parts") return false;
     return !protectStarted || (!this.lastWait && this.checkpoints.list().length === 0);
   }

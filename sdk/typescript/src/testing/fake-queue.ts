@@ -252,7 +252,7 @@ function recorded({
     ...(unique && { unique: unique === "waiting" || unique === "done" ? unique : parseDuration(unique) }),
     ...(unique_key && { uniqueKey: unique_key }),
     ...(max_delay && { maxDelayMs: parseDuration(max_delay) }),
-    ...(protect_started && { protectStarted: true }),
+    ...(protect_started !== undefined && { protectStarted: protect_started }),
     ...(enqueue_at && { at: new Date(enqueue_at) }),
   };
 }

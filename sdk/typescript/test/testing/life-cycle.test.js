@@ -46,7 +46,7 @@ async function trial(operation, row, grouping) {
       else if (takes("delete")) await call("storage/items.delete", { ids: [id] });
       else if (takes("time_out")) {
         openPart = (await call("queue.parts", { id, open: true })).items[0].origin;
-        await call("storage/items.run", { ids: [id] });
+        await call("storage/items.run", { ids: [id], protect_joins: false });
       } else if (takes("end_part")) {
         const { items } = await call("queue.parts", { id, open: true });
         await call("queue.cancel", { queue_name: "parts", ids: [items[0].origin] });

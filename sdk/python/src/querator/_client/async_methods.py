@@ -76,7 +76,7 @@ class AsyncClientMethods:
         unique: Literal["waiting", "done"] | Duration | None = None,
         replace: bool = False,
         max_delay: Duration | None = None,
-        protect_started: bool = False,
+        protect_started: bool = True,
         alias: str = "",
         idempotency_key: str | None = None,
     ) -> Produced:

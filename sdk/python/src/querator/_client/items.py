@@ -55,10 +55,10 @@ class NewItem:
 
     An alias does not deduplicate. If several items have the same alias, it means the newest.
     """
-    protect_started: bool = False
+    protect_started: bool = True
     """A duplicate that has begun its workflow counts as running, even while it waits for a signal or sleeps.
 
-    It is then not replaced, and this item runs after it.
+    It is not replaced, and this item runs after it. With false, `replace` deletes such a job.
     """
 
 
@@ -144,10 +144,9 @@ def _write_flow(item: NewItem, fields: dict[str, Any]) -> None:
         fields["replace"] = True
     if item.max_delay is not None:
         fields["max_delay"] = as_text("max_delay", item.max_delay)
-    if item.protect_started and (
-        item.replace or fields.get("unique", item.unique_key and "waiting") == "waiting"
-    ):
-        fields["protect_started"] = True
+    if item.replace or fields.get("unique", item.unique_key and "waiting") == "waiting":
+        # Previous release: its nodes take an absent field for false, so true is sent too.
+        fields["protect_started"] = item.protect_started
 
 
 def _write_unique(unique: str | Duration) -> str:

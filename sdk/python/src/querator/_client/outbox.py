@@ -47,7 +47,7 @@ def outbox_row(
     unique: Literal["waiting", "done"] | Duration | None = None,
     replace: bool = False,
     max_delay: Duration | None = None,
-    protect_started: bool = False,
+    protect_started: bool = True,
     alias: str = "",
 ) -> OutboxRow:
     """Returns a row to insert into the outbox table in your own transaction.

@@ -185,8 +185,7 @@ class Task(Generic[P, R_co]):
         """Returns a copy of the task whose jobs have these options. `NewItem` explains them.
 
         `unique` and `replace` compare only jobs of this task, and never their arguments: the stored key is
-        the task's name, followed by a colon and `unique_key` if you give one. `protect_started` is true by
-        default, so that a duplicate never displaces a workflow that has begun.
+        the task's name, followed by a colon and `unique_key` if you give one.
         """
         given = {name: each for name, each in locals().items() if name != "self" and each is not None}
         task = copy.copy(self)
@@ -220,14 +219,12 @@ class Task(Generic[P, R_co]):
         return self._item(args, kwargs)
 
     def _item(self, args: Sequence[object], kwargs: Json) -> TaskItem[Any]:
-        options: Json = {"protect_started": True} | self._options
+        options: Json = dict(self._options)
         options.pop("idempotency_key", None)
         if (key := options.get("unique_key", "")) != "":
             options["unique_key"] = f"{self.name}:{key}"
         elif "unique" in options or options.get("replace"):
             options["unique_key"] = self.name
-        else:
-            del options["protect_started"]
         payload = self._types.write(args, kwargs)
         return TaskItem(
             payload, kind=self.name, queue=self._tasks.queue, _returns=self._types.result, **options

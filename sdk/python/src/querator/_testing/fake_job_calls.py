@@ -112,7 +112,7 @@ class FakeJobCalls:
             if not (job := self._jobs.find(queue, {"id": item_id})):
                 answer["not_found"].append(item_id)
             elif (phase := self._jobs.phase(job)) in movable:
-                if phase != "waiting_for_parts" or not fields.get("protect_joins"):
+                if phase != "waiting_for_parts" or not fields.get("protect_joins", True):
                     self._jobs.move(job, self._jobs.due_time(fields))
                     continue
                 answer["waiting_for_parts"].append(item_id)

@@ -200,7 +200,8 @@ class FakeJobs:
         """A job that is in the middle of its workflow counts as running."""
         if other.state not in ("waiting", *WAITS) or other.last_wait == "parts":
             return False
-        return not (job.fields.get("protect_started") and (other.last_wait or other.checkpoints.stored))
+        has_started = other.last_wait or other.checkpoints.stored
+        return not (has_started and job.fields.get("protect_started", True))
 
     def settle(self, job: FakeJob, verdict: Verdict, output: Json) -> None:
         job.state, job.due_at, job.blocks_group = "waiting", self.now + (verdict.delay or 0), False

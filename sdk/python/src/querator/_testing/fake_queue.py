@@ -261,7 +261,7 @@ def _recorded(fields: Mapping[str, Any]) -> NewItem:
         replace=fields.get("replace", False),
         max_delay=_seconds(fields, "max_delay"),
         alias=fields.get("alias", ""),
-        protect_started=fields.get("protect_started", False),
+        protect_started=fields.get("protect_started", True),
     )
 
 

@@ -120,7 +120,8 @@ public final class ItemFlows {
                   maxDelayMicros,
                   hasPartitionScope(item) ? item.getUniqueKey() : "");
         };
-    return item.getProtectStarted() ? unique.protectingStarted() : unique;
+    boolean protects = !item.hasProtectStarted() || item.getProtectStarted();
+    return protects ? unique.protectingStarted() : unique;
   }
 
   private static long windowMicros(String text) {

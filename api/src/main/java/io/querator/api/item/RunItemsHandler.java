@@ -104,7 +104,7 @@ final class RunItemsHandler
               texts(Refusals.value(slot.index(), queue.call(slot, reschedule, deadline))))
           .build();
     }
-    var run = new JobCommand.RunNow(ids, request.getProtectJoins());
+    var run = new JobCommand.RunNow(ids, !request.hasProtectJoins() || request.getProtectJoins());
     JobCommand.Skipped skipped = Refusals.value(slot.index(), queue.call(slot, run, deadline));
     return StorageItemsRunResponse.newBuilder()
         .addAllSkipped(texts(skipped.ids()))

@@ -26,6 +26,10 @@ public interface Forwarding {
       Duration timeout,
       String trace,
       String idempotencyKey) {
+    public Forward {
+      request = ExplicitDefaults.addTo(request);
+    }
+
     /// Creates a call that has the client's idempotency key.
     public Forward(
         Call<?, A> call,

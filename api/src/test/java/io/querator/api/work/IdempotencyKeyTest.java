@@ -34,6 +34,7 @@ final class IdempotencyKeyTest {
           9b1d29e3323d6582aaafae710afbb3c8 | kind: ""
           9b1d29e3323d6582aaafae710afbb3c8 | priority: 3
           9b1d29e3323d6582aaafae710afbb3c8 | protectStarted: true
+          9b1d29e3323d6582aaafae710afbb3c8 | protectStarted: false
           """)
   void keepsTheStoredHashOfAnItem(String expected, String fields) throws TextFormat.ParseException {
     QueueProduceRequest request =

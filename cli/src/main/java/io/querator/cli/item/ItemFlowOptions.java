@@ -35,9 +35,10 @@ final class ItemFlowOptions {
 
   @Option(
       names = "--protect-started",
+      negatable = true,
       description =
-          "a duplicate that has begun its workflow counts as leased, even while it waits for a signal or sleeps")
-  private boolean protectStarted;
+          "a duplicate that has begun its workflow counts as leased, even while it waits for a signal or sleeps; on by default")
+  private @Nullable Boolean protectStarted;
 
   @Option(
       names = "--max-delay",
@@ -48,7 +49,9 @@ final class ItemFlowOptions {
 
   void applyTo(QueueProduceItem.Builder item) {
     item.setUniqueKey(uniqueKey).setUnique(unique(unique)).setReplace(replace);
-    item.setProtectStarted(protectStarted);
+    if (protectStarted != null) {
+      item.setProtectStarted(protectStarted);
+    }
     if (maxDelay != null) {
       item.setMaxDelay(maxDelay(maxDelay));
     }

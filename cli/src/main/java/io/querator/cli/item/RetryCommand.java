@@ -96,7 +96,7 @@ public final class RetryCommand extends NodeCommand {
           ExitStatus.FAILED,
           "no retrying item of " + queue + " has such an error; querator explain lists the causes");
     }
-    run(named);
+    run();
     int ran = selected.values().stream().mapToInt(Set::size).sum() - skipped;
     skipped += namedJoins.size();
     joins += namedJoins.size();
@@ -143,8 +143,7 @@ public final class RetryCommand extends NodeCommand {
     selected.computeIfAbsent(partition, _ -> new LinkedHashSet<>()).add(id);
   }
 
-  /// @param mayJoin whether an item can have begun to wait for its parts since it was selected
-  private void run(boolean mayJoin) {
+  private void run() {
     for (Map.Entry<Integer, Set<String>> partition : selected.entrySet()) {
       List<String> some = List.copyOf(partition.getValue());
       for (int from = 0; from < some.size(); from += BATCH) {
@@ -153,7 +152,8 @@ public final class RetryCommand extends NodeCommand {
                 .setQueueName(queue)
                 .setPartition(partition.getKey())
                 .addAllIds(some.subList(from, Math.min(some.size(), from + BATCH)))
-                .setProtectJoins(mayJoin)
+                // Previous release: its nodes take an absent field for false.
+                .setProtectJoins(true)
                 .build();
         StorageItemsRunResponse answer = client().runItems(request);
         skipped += answer.getSkippedCount();

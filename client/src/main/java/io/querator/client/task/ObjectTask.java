@@ -159,23 +159,15 @@ public sealed class ObjectTask<P, R> permits Task {
   }
 
   NewItem item(P payload, TaskRules rules) {
-    NewItem given = options.apply(encode(payload, rules).protectStarted(true));
-    QueueProduceItem fields = given.message();
-    // The field is sent only where it has an effect.
-    boolean uniqueWhileWaiting =
-        fields.getUnique().isEmpty()
-            ? !fields.getUniqueKey().isEmpty()
-            : fields.getUnique().equals("waiting");
-    NewItem item =
-        given
-            .kind(kind())
-            .queue(queue())
-            .protectStarted(
-                fields.getProtectStarted() && (fields.getReplace() || uniqueWhileWaiting));
-    if (!fields.getUniqueKey().isEmpty()) {
-      return item.uniqueKey(kind() + ":" + fields.getUniqueKey());
+    NewItem item = options.apply(encode(payload, rules)).kind(kind()).queue(queue());
+    QueueProduceItem fields = item.message();
+    String key = fields.getUniqueKey();
+    if (key.isEmpty() && fields.getUnique().isEmpty() && !fields.getReplace()) {
+      return item;
     }
-    return fields.getReplace() || !fields.getUnique().isEmpty() ? item.uniqueKey(kind()) : item;
+    NewItem unique = item.uniqueKey(key.isEmpty() ? kind() : kind() + ":" + key);
+    // Previous release: its nodes take an absent field for false.
+    return fields.hasProtectStarted() ? unique : unique.protectStarted(true);
   }
 
   private NewItem encode(P payload, TaskRules rules) {

@@ -8,6 +8,7 @@ import io.querator.client.message.Checkpoint;
 import io.querator.client.message.QueueCheckpointRequest;
 import io.querator.client.message.QueueItem;
 import io.querator.client.message.QueueLeaseItem;
+import io.querator.client.message.QueueProduceItem;
 import io.querator.client.message.QueuePart;
 import io.querator.client.message.StorageItem;
 import java.time.Instant;
@@ -134,7 +135,8 @@ final class FakeJob implements JobStore {
 
   /// Whether a new item that is unique while waiting, or that replaces, applies to this job. A job
   /// in the middle of its workflow counts as running.
-  boolean countsAsWaiting(boolean protectStarted) {
+  boolean countsAsWaitingFor(QueueProduceItem given) {
+    boolean protectStarted = !given.hasProtectStarted() || given.getProtectStarted();
     return (state == State.WAITING || isSuspended())
         && switch (lastWait) {
           case NONE -> !(protectStarted && hasCheckpoints());

@@ -173,7 +173,7 @@ final class FakeQueueState {
     FakeJob job = new FakeJob(jobs, name, leased);
     Optional<FakeJob> replaced =
         given.getReplace()
-            ? duplicate(job, other -> other.countsAsWaiting(given.getProtectStarted()))
+            ? duplicate(job, other -> other.countsAsWaitingFor(given))
             : Optional.empty();
     if (replaced.isPresent()) {
       open.replace(replaced.get().item, leased);
@@ -240,7 +240,7 @@ final class FakeQueueState {
 
   /// Returns the job because of which a new job is skipped.
   private Optional<FakeJob> preventing(FakeJob job, QueueProduceItem given) {
-    Predicate<FakeJob> waits = other -> other.countsAsWaiting(given.getProtectStarted());
+    Predicate<FakeJob> waits = other -> other.countsAsWaitingFor(given);
     return switch (given.getUnique()) {
       case "" -> given.getUniqueKey().isEmpty() ? Optional.empty() : duplicate(job, waits);
       case NewItem.WHILE_WAITING -> duplicate(job, waits);

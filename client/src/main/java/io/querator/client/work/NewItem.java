@@ -200,9 +200,9 @@ public final class NewItem {
     return with(message.toBuilder().setMaxDelay(GoDuration.format(value)));
   }
 
-  /// Makes a [duplicate][#uniqueKey] that has begun its workflow count as running, even while it
-  /// waits for a signal or sleeps. It is then not replaced, and this item runs after it. Tasks
-  /// enqueue their unique jobs with true by default.
+  /// By default, a [duplicate][#uniqueKey] that has begun its workflow counts as running, even while
+  /// it waits for a signal or sleeps. It is not replaced, and this item runs after it. With false,
+  /// it counts as waiting, so [#replace()] deletes it without undoing its steps.
   public NewItem protectStarted(boolean value) {
     return with(message.toBuilder().setProtectStarted(value));
   }

@@ -51,14 +51,14 @@ final class HalfRunJobsTest extends WorkflowFixture {
   }
 
   @Test
-  void sendsProtectStartedOnlyWhereItHasAnEffect() {
+  void sendsProtectStartedOnlyWithUniqueJobs() {
     enqueue(item -> item.uniqueKey("a").uniqueUntilDone());
     enqueue(item -> item.uniqueKey("b"));
     enqueue(item -> item.uniqueKey("c").replace());
 
     assertThat(node.queue("jobs").items())
         .map(item -> item.message().getProtectStarted())
-        .containsExactly(false, false, true, true);
+        .containsExactly(false, true, true, true);
   }
 
   @Test

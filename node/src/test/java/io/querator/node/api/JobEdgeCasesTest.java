@@ -67,7 +67,7 @@ class JobEdgeCasesTest {
 
   /// Lets a job continue although its parts are open.
   private Leased withoutParts(Leased item) {
-    call("storage/items.run", item.queue, "'ids':['" + item.id + "']");
+    call("storage/items.run", item.queue, "'ids':['" + item.id + "'],'protect_joins':false");
     return lease(item.queue);
   }
 

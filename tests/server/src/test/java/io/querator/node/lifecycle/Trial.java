@@ -97,7 +97,7 @@ abstract class Trial {
                 origin -> !origin.isEmpty());
         if (word.equals("time_out")) {
           openPart = part;
-          call("storage/items.run", "{'queue_name':'$queue','ids':['$id']}");
+          call("storage/items.run", "{'queue_name':'$queue','ids':['$id'],'protect_joins':false}");
         } else {
           call("queue.cancel", "{'queue_name':'parts','ids':['" + part + "']}");
         }

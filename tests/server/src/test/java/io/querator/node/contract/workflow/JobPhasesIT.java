@@ -36,7 +36,7 @@ final class JobPhasesIT {
   private final String queue = calls.queue();
 
   @Test
-  void aFollowUpWithProtectStartedDoesNotReplaceAStartedJob() {
+  void aFollowUpDoesNotReplaceAStartedJob() {
     String first = chains.produce(queue, to("", "v1").setUniqueKey("k"));
     calls.waitFor(calls.lease(), "1h", "approval");
     String other = chains.queue();
@@ -45,7 +45,7 @@ final class JobPhasesIT {
     chains.complete(
         chains.lease(other),
         "",
-        to(queue, "v2").setUniqueKey("k").setReplace(true).setProtectStarted(true));
+        to(queue, "v2").setUniqueKey("k").setReplace(true));
     await()
         .atMost(CheckpointCalls.PATIENCE)
         .until(() -> new RepairCalls(chains).search(queue, "waiting").size() == 2);
@@ -58,20 +58,20 @@ final class JobPhasesIT {
 
   @ParameterizedTest
   @ValueSource(strings = {"", "group"})
-  void runsAJobThatWaitsForPartsOnlyWithoutProtectJoins(String group) {
+  void runsAJobThatWaitsForPartsOnlyIfProtectJoinsIsFalse(String group) {
     String join = chains.produce(queue, to("", "film").setGroup(group));
     chains.split(calls.lease(), "1h", to(chains.queue(), "part"));
     String delayed = chains.produce(queue, to("", "later").setDelay("1h"));
     var run = StorageItemsRunRequest.newBuilder().setQueueName(queue).addIds(join).addIds(delayed);
 
-    StorageItemsRunResponse answer = calls.client().runItems(run.setProtectJoins(true).build());
+    StorageItemsRunResponse answer = calls.client().runItems(run.build());
 
     assertThat(answer.getSkippedList()).containsExactly(join);
     assertThat(answer.getWaitingForPartsList()).containsExactly(join);
     assertThat(chains.state(queue, join).getStatus()).isEqualTo("waiting_for_parts");
     assertThat(calls.lease().payload()).isEqualTo("later");
 
-    assertThat(calls.client().runItems(run.clearProtectJoins().build()).getSkippedList())
+    assertThat(calls.client().runItems(run.setProtectJoins(false).build()).getSkippedList())
         .containsExactly(delayed);
     assertThat(calls.lease().payload()).isEqualTo("film");
   }
@@ -168,7 +168,7 @@ final class JobPhasesIT {
     calls.client().runItems(run);
     chains.split(calls.lease(), "1h", to(chains.queue(), "part"));
     assertThat(phases(id)).hasSize(4).containsOnly("waiting_for_parts");
-    calls.client().runItems(run);
+    calls.client().runItems(run.toBuilder().setProtectJoins(false).build());
 
     job = calls.lease();
     calls.client().cancel(QueueCancelRequest.newBuilder().setQueueName(queue).addIds(id).build());
