@@ -1,13 +1,14 @@
 """What producers and operators can do to a workflow that has begun."""
 
+import json
 from collections.abc import Callable
 from typing import Any
 
 import pytest
 from worlds import World
 
-from querator import Client, Done, Item, NewItem, Reject, Tasks, current_item
-from querator.testing import FakeQueue, Simulation
+from querator import Done, Item, NewItem, Reject, Tasks, current_item, outbox_row
+from querator.testing import Simulation
 
 
 def test_a_job_that_waits_in_gather_is_neither_rescheduled_nor_replaced() -> None:
@@ -56,7 +57,7 @@ def test_tasks_protect_a_sleeping_job_unless_they_opt_out(protect_started: bool 
 
 def test_sends_protect_started_only_where_it_has_an_effect() -> None:
     def sent(**options: Any) -> bool | None:
-        return json.loads(outbox_row("q", 1, group="g", **options).options).get("protect_started")
+        return json.loads(outbox_row("q", 1, group="g", **options)["options"]).get("protect_started")
 
     assert [sent(), sent(unique="done"), sent(unique_key="a", unique=1)] == [None] * 3
     assert [sent(unique_key="b"), sent(replace=True)] == [True] * 2

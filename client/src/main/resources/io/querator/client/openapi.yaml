@@ -4657,7 +4657,7 @@ components:
           x-protobuf-number: 140
           x-protobuf-type: string
         unique_key:
-          description: The deduplication key. Items are duplicates if they have the same tenant, group and key. Without a key, any item of the same tenant and group is a duplicate. With a key, `unique` defaults to `waiting`, and `group` to the key.
+          description: The deduplication key. Items are duplicates if they have the same tenant, group and key. With a key, `unique` defaults to `waiting`, and `group` to the key. An item that has `unique` or `replace` but no key gets the key `querator:kind:` followed by its kind.
           type: string
           maxLength: 500
           x-protobuf-name: uniqueKey
@@ -4698,7 +4698,7 @@ components:
           x-protobuf-number: 300
           x-protobuf-type: string
         protect_started:
-          description: With `unique` or `replace`, a duplicate that has begun its workflow counts as leased, even while it waits for a signal or sleeps. It is then not replaced, and does not prevent an item with `unique` set to `waiting`.
+          description: With `unique` or `replace`, a duplicate that has begun its workflow counts as leased, even while it waits for a signal or sleeps. It is then not replaced, and does not prevent an item with `unique` set to `waiting`. Defaults to true. With false, `replace` deletes such a job, and its finished steps are not undone.
           type: boolean
           x-protobuf-name: protectStarted
           x-protobuf-number: 400
@@ -8811,7 +8811,7 @@ components:
           x-protobuf-number: 301
           x-protobuf-type: google.protobuf.Timestamp
         protect_joins:
-          description: Skips the items that wait for their parts. Otherwise a call without a time ends that wait, as its timeout does.
+          description: Skips the items that wait for their parts. Defaults to true. With false, a call without a time ends that wait, as its timeout does.
           type: boolean
           x-protobuf-name: protectJoins
           x-protobuf-number: 400
@@ -8837,7 +8837,7 @@ components:
           x-protobuf-number: 300
           x-protobuf-type: repeated string
         waiting_for_parts:
-          description: With `protect_joins` and without a time, those ids in `skipped` whose items wait for their parts.
+          description: Without a time, those ids in `skipped` whose items wait for their parts.
           type: array
           items: {type: string}
           x-protobuf-name: waitingForParts
@@ -8877,7 +8877,7 @@ components:
           x-protobuf-number: 300
           x-protobuf-type: string
         after_outbox:
-          description: With `alias`, first waits for the queue's outbox rows that were committed before the call. Fails with 454 if they are held, or if an outbox cannot be read.
+          description: With `alias`, waits for the queue's committed outbox rows even if an item already has the alias. A call always waits for them before it reports an unknown alias. Fails with 454 if they are held, or if an outbox cannot be read.
           type: boolean
           x-protobuf-name: afterOutbox
           x-protobuf-number: 500
@@ -11001,7 +11001,7 @@ components:
           x-protobuf-number: 300
           x-protobuf-type: string
         after_outbox:
-          description: With `alias`, first waits for the queue's outbox rows that were committed before the call. Fails with 454 if they are held, or if an outbox cannot be read.
+          description: With `alias`, waits for the queue's committed outbox rows even if an item already has the alias. A call always waits for them before it reports an unknown alias. Fails with 454 if they are held, or if an outbox cannot be read.
           type: boolean
           x-protobuf-name: afterOutbox
           x-protobuf-number: 500
@@ -11211,7 +11211,7 @@ components:
           x-protobuf-number: 5
           x-protobuf-type: string
         after_outbox:
-          description: With `alias`, first waits for the queue's outbox rows that were committed before the call. Fails with 454 if they are held, or if an outbox cannot be read.
+          description: With `alias`, waits for the queue's committed outbox rows even if an item already has the alias. A call always waits for them before it reports an unknown alias. Fails with 454 if they are held, or if an outbox cannot be read.
           type: boolean
           x-protobuf-name: afterOutbox
           x-protobuf-number: 500
@@ -11537,7 +11537,7 @@ components:
           x-protobuf-number: 6
           x-protobuf-type: string
         after_outbox:
-          description: With `alias`, first waits for the queue's outbox rows that were committed before the call. Fails with 454 if they are held, or if an outbox cannot be read.
+          description: With `alias`, waits for the queue's committed outbox rows even if an item already has the alias. A call always waits for them before it reports an unknown alias. Fails with 454 if they are held, or if an outbox cannot be read.
           type: boolean
           x-protobuf-name: afterOutbox
           x-protobuf-number: 500

@@ -86,7 +86,13 @@ final class SignalHandler implements CallHandler<QueueSignalRequest, Checkpoint>
     AliasFields.checkLookup(request.getId(), request.getAlias());
     String unknown = "alias is invalid; no item has the alias '" + request.getAlias() + "'";
     Job job =
-        afterOutbox.lookUp(queue, request.getAfterOutbox(), context, timeout, () -> jobs.withAlias(queue, request.getAlias(), context, timeout))
+        afterOutbox
+            .lookUp(
+                queue,
+                request.getAfterOutbox(),
+                context,
+                timeout,
+                () -> jobs.withAlias(queue, request.getAlias(), context, timeout))
             .orElseThrow(() ->
                 CheckpointUse.orKeepsNothing(
                     queue, Refusals.invalid(RefusalCode.NO_ITEM, unknown)));

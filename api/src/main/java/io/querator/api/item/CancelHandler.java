@@ -137,7 +137,14 @@ public record CancelHandler(NodeService service, AfterOutbox afterOutbox)
     private List<ItemId> requestedIds() {
       return request.getAlias().isEmpty()
           ? request.getIdsList().stream().map(ItemSearches::id).toList()
-          : afterOutbox.lookUp(queue, request.getAfterOutbox(), context, timeout, () -> routes.locate(queue, "", request.getAlias(), context, timeout)).stream()
+          : afterOutbox
+              .lookUp(
+                  queue,
+                  request.getAfterOutbox(),
+                  context,
+                  timeout,
+                  () -> routes.locate(queue, "", request.getAlias(), context, timeout))
+              .stream()
               .map(Job::origin)
               .toList();
     }

@@ -58,21 +58,26 @@ public final class FindItemHandler implements CallHandler<StorageItemsFindReques
         afterOutbox.await(queue, request.getAlias(), context, timeout(request));
       }
       return afterOutbox
-          .lookUp(queue, request.getAfterOutbox(), context, timeout(request), () -> locateAndRead(queue, request, context))
+          .lookUp(
+              queue,
+              request.getAfterOutbox(),
+              context,
+              timeout(request),
+              () -> locateAndRead(queue, request, context))
           .orElseThrow(() -> unknownAlias(request));
     };
   }
 
   private static ReplyException unknownAlias(StorageItemsFindRequest request) {
-    return Refusals.invalid(RefusalCode.NO_ITEM, "invalid alias; '" + request.getAlias() + "' does not exist");
+    return Refusals.invalid(
+        RefusalCode.NO_ITEM, "invalid alias; '" + request.getAlias() + "' does not exist");
   }
 
   @Override
   public QueueItem handle(StorageItemsFindRequest request, RequestContext context) {
     ServedQueue queue = queues.find(request.getQueueName(), context.access());
     if (!request.getAlias().isEmpty()) {
-      return locateAndRead(queue, request, context)
-          .orElseThrow(() -> unknownAlias(request));
+      return locateAndRead(queue, request, context).orElseThrow(() -> unknownAlias(request));
     }
     ItemId id = ItemSearches.id(request.getId());
     Optional<QueueItem> found =

@@ -133,7 +133,11 @@ final class PipelineActions {
 
   private void run(String id) {
     StorageItemsRunRequest request =
-        StorageItemsRunRequest.newBuilder().setQueueName(work).addIds(id).setProtectJoins(false).build();
+        StorageItemsRunRequest.newBuilder()
+            .setQueueName(work)
+            .addIds(id)
+            .setProtectJoins(false)
+            .build();
     calls.operate(Call.STORAGE_ITEMS_RUN, work, request);
   }
 

@@ -317,7 +317,8 @@ final class FakeCalls implements LocalCalls {
         response.addSkipped(id).addNotFound(id);
       } else if (hasTime ? job.state != FakeJob.State.WAITING : !job.isHeldBack()) {
         response.addSkipped(id);
-      } else if (job.state == FakeJob.State.WAITING_FOR_PARTS && (!request.hasProtectJoins() || request.getProtectJoins())) {
+      } else if (job.state == FakeJob.State.WAITING_FOR_PARTS
+          && (!request.hasProtectJoins() || request.getProtectJoins())) {
         response.addSkipped(id).addWaitingForParts(id);
       } else {
         if (job.isSuspended()) {

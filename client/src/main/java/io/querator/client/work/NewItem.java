@@ -164,8 +164,9 @@ public final class NewItem {
   }
 
   /// The deduplication key: items with the same tenant, group and key are duplicates. Without a
-  /// key, they are the unique items of the same tenant, group and kind that have no key either. A key implies [#uniqueWhileWaiting]
-  /// unless you choose another rule, and serves as the group if there is none.
+  /// key, they are the unique items of the same tenant, group and kind that have no key either. A
+  /// key implies [#uniqueWhileWaiting] unless you choose another rule, and serves as the group if
+  /// there is none.
   public NewItem uniqueKey(String value) {
     return with(message.toBuilder().setUniqueKey(encodable("uniqueKey", value)));
   }
@@ -200,9 +201,9 @@ public final class NewItem {
     return with(message.toBuilder().setMaxDelay(GoDuration.format(value)));
   }
 
-  /// By default, a [duplicate][#uniqueKey] that has begun its workflow counts as running, even while
-  /// it waits for a signal or sleeps. It is not replaced, and this item runs after it. With false,
-  /// it counts as waiting, so [#replace()] deletes it without undoing its steps.
+  /// By default, a [duplicate][#uniqueKey] that has begun its workflow counts as running, even
+  /// while it waits for a signal or sleeps. It is not replaced, and this item runs after it. With
+  /// false, it counts as waiting, so [#replace()] deletes it without undoing its steps.
   public NewItem protectStarted(boolean value) {
     return with(message.toBuilder().setProtectStarted(value));
   }

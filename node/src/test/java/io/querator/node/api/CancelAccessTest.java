@@ -126,7 +126,9 @@ class CancelAccessTest {
   void cancelsThePartsOfADeadJobWithTheCallersPermissions() {
     splitInTwo("orders", order, "payments");
     String payment = lease("payments");
-    admin("storage/items.run", "{'queue_name':'orders','ids':['" + order + "'],'protect_joins':false}");
+    admin(
+        "storage/items.run",
+        "{'queue_name':'orders','ids':['" + order + "'],'protect_joins':false}");
     admin(
         "queue.retry",
         "{'queue_name':'orders','items':[{'id':'" + lease("orders") + "','dead':true}]}");

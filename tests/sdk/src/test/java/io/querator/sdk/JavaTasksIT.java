@@ -211,7 +211,11 @@ final class JavaTasksIT {
       started.get(1, TimeUnit.MINUTES);
 
       client.runItems(
-          StorageItemsRunRequest.newBuilder().setQueueName(job.queue()).addIds(job.id()).setProtectJoins(false).build());
+          StorageItemsRunRequest.newBuilder()
+              .setQueueName(job.queue())
+              .addIds(job.id())
+              .setProtectJoins(false)
+              .build());
 
       assertThat(stoppedFirst.get(1, TimeUnit.MINUTES)).isTrue();
     }

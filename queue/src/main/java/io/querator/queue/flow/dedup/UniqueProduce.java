@@ -34,8 +34,8 @@ import org.jspecify.annotations.Nullable;
 /// Executes a produce that has [Unique] items. Each item is added, skipped as a duplicate, or
 /// replaces a waiting item. Owned by the partition loop; lives for one command.
 ///
-/// For example, if an item with the key `reindex` is waiting, a new item with that key is
-/// skipped, and the result has the id of the waiting item.
+/// For example, if an item with the key `reindex` is waiting, a new item with that key is skipped,
+/// and the result has the id of the waiting item.
 public final class UniqueProduce {
   private final TurnContext turn;
   private final PartitionMemory memory;

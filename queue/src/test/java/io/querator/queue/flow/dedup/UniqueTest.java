@@ -17,6 +17,9 @@ import io.querator.storage.Micros;
 import io.querator.storage.TurnToken;
 import io.querator.storage.catalog.FlowLimit;
 import io.querator.storage.catalog.QueueDefinition.Flow;
+import io.querator.storage.item.ItemContent;
+import io.querator.storage.item.ItemExtra;
+import io.querator.storage.item.ItemFlow;
 import io.querator.storage.item.ItemHead;
 import io.querator.storage.item.Subqueue;
 import io.querator.storage.state.KeyHash;
@@ -48,6 +51,30 @@ class UniqueTest {
     assertThat(queue.workOff(10)).containsExactly("t/a/1");
     queue.complete(running);
     assertThat(queue.workOff(10)).containsExactly("/a/3");
+  }
+
+  private Produced produceWithKeyOfKind(Unique unique, String kind, String text) {
+    ItemContent plain = FlowHarness.content(text);
+    ItemFlow flow = ItemExtra.decode(plain.extra()).flow().withKeyOfKind(kind);
+    NewItem item = new NewItem(plain.with(ItemExtra.NONE.with(flow)), Command.AT_ONCE, unique);
+    return queue.ask(new AddCommand.Produce(List.of(item), 0, null, true));
+  }
+
+  @Test
+  void theStoredKeyOfAGroupCountsForItemsWithTheKeyOfTheirKind() {
+    Unique within = new Unique(Unique.While.WITHIN, Micros.of(DELAY), false, 0);
+    String kind = FlowHarness.content("/a/1").kind();
+    List<ItemId> inPeriod = queue.produce(within, NOW, "/a/1").ids();
+    queue.produce(REPLACE, DELAY, "/b/1");
+    queue.workOff(10);
+    queue.loop.restart();
+
+    assertThat(produceWithKeyOfKind(within, kind, "/a/2").ids()).isEqualTo(inPeriod);
+    assertThat(produceWithKeyOfKind(Unique.WAITING, "other", "/b/2").duplicates()).isEmpty();
+    assertThat(produceWithKeyOfKind(REPLACE, kind, "/b/3").duplicates()).isEmpty();
+    queue.loop.advance(DELAY);
+
+    assertThat(queue.workOff(10)).containsExactly("/b/2", "/b/3");
   }
 
   @Test

@@ -216,7 +216,8 @@ public abstract class OutboxContract {
       var wait = QueueWaitRequest.newBuilder().setQueueName(queue).setAlias("d");
       assertThat(client.waitFor(wait.build()).getState()).isEqualTo("waiting");
 
-      assertThat(client.cancel(cancel.setAlias("none").build()).getItems(0).getState()).isEqualTo("gone");
+      assertThat(client.cancel(cancel.setAlias("none").build()).getItems(0).getState())
+          .isEqualTo("gone");
     }
   }
 

@@ -62,9 +62,7 @@ public final class FeatureQueues extends QueueCalls {
   }
 
   private void finishFlow() {
-    produce(
-        "flow",
-        "{'utf8':'replacement','group':'r','replace':true}");
+    produce("flow", "{'utf8':'replacement','group':'r','replace':true}");
     assertThat(lease("flow"))
         .containsExactlyInAnyOrder("urgent", "b1", "unique", "replacement", "idle")
         .startsWith("urgent")

@@ -41,7 +41,8 @@ abstract class SeveralNodesFlow extends SeveralNodes {
   void keepsGroupsInOrderWhileThePartitionCountChanges() {
     TestQueue queue = queue("a");
     SpreadGroups a = groups("a", queue);
-    var first = a.request(TestQueue.item("1").toBuilder().setUnique("done")).setIdempotencyKey("key");
+    var first =
+        a.request(TestQueue.item("1").toBuilder().setUnique("done")).setIdempotencyKey("key");
     Reply added = a.produce(first);
 
     queue.update(info -> info.setRequestedPartitions(9));

@@ -42,10 +42,7 @@ final class JobPhasesIT {
     String other = chains.queue();
     chains.produce(other, "trigger");
 
-    chains.complete(
-        chains.lease(other),
-        "",
-        to(queue, "v2").setUniqueKey("k").setReplace(true));
+    chains.complete(chains.lease(other), "", to(queue, "v2").setUniqueKey("k").setReplace(true));
     await()
         .atMost(CheckpointCalls.PATIENCE)
         .until(() -> new RepairCalls(chains).search(queue, "waiting").size() == 2);
