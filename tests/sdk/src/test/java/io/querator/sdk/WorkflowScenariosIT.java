@@ -44,14 +44,15 @@ class WorkflowScenariosIT {
   }
 
   private void caughtErrors() {
-    workflow("fallback", "fallback:card:bank", "flaky:ship", "pause:p:500")
-        .completes("card", "bank", "ship", "ship")
-        .prints("caught", "card declined card 402");
-    workflow("alert", "alert:charge:page", "once:ship")
-        .completes("charge", "page", "charge", "ship");
-    workflow("again", "try:flaky:x", "once:x", "pause:p:500").completes("x", "x");
+    workflow("fallback", "fallback:card:bank", "once:ship")
+        .reaches(JobState.DEAD)
+        .ran("card", "card", "card", "card")
+        .hasError("declined card", "error ends the attempt", "attempts and catch Reject");
+    workflow("alert", "alert:charge:page", "once:ship").completes("charge", "charge", "ship");
+    workflow("swallowed", "try:flaky:x", "once:y").completes("x", "x", "y");
     workflow("limited", "try:attempts:x:2", "once:undo", "pause:p:500").completes("x", "x", "undo");
-    workflow("last", "attempts:x:9", "once:undo").completes("x", "x", "x", "x", "undo");
+    // The step has more attempts than its job.
+    workflow("patient", "attempts:x:5", "once:undo").completes("x", "x", "x", "x", "x", "undo");
   }
 
   private void repeatedNames() {
@@ -176,10 +177,13 @@ class WorkflowScenariosIT {
     Workflow isRejected(String error, String... steps) {
       return reaches(JobState.DEAD)
           .ran(steps)
-          .check(worker -> {
-            assertThat(job.handle().status().item().getError()).as(name).contains(error);
-            assertThat(worker.after("start " + name)).as(name).containsOnly("1");
-          });
+          .hasError(error)
+          .check(worker -> assertThat(worker.after("start " + name)).as(name).containsOnly("1"));
+    }
+
+    Workflow hasError(String... parts) {
+      return check(
+          _ -> assertThat(job.handle().status().item().getError()).as(name).contains(parts));
     }
 
     Workflow reaches(JobState state) {
