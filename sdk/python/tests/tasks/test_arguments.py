@@ -183,8 +183,8 @@ def test_an_argument_may_become_its_declared_type(wanted, value, arrived):
 def test_an_unknown_argument_is_given_back(wanted, payload, unknown, caplog):
     item = NewItem(payload, kind="echo")
     tasks, _, seen = echo_task(wanted)
-    verdict = run_item(tasks.worker(unknown_kind_delay=3), item)
-    assert (verdict.action, verdict.delay, seen) == ("release", 3, [])
+    verdict = run_item(tasks.worker(unknown_kind_delay=10), item)
+    assert (verdict.action, verdict.delay, seen) == ("release", 10, [])
     assert "the job is given back" in caplog.text
     assert f"does not know {unknown}" in verdict.error
 

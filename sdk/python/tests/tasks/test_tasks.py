@@ -114,9 +114,9 @@ def test_a_task_replaces_only_its_own_jobs(simulation, caplog):
 
 
 def test_an_unknown_kind_is_given_back(caplog):
-    for worker in (tasks, Worker("shop", {"old": repr}, unknown_kind_delay=10)):
+    for worker in (tasks, Worker("shop", {"old": repr})):
         verdict = run_item(worker, NewItem({}, kind="new"))
-        assert (verdict.action, verdict.delay) == ("release", 10)
+        assert (verdict.action, verdict.delay) == ("release", 30)
     assert "kind='new'" in caplog.text
 
 

@@ -261,7 +261,7 @@ def test_items_that_the_handler_cannot_take_end_alone():
     verdicts = run_batch(worker, items)
     assert actions(verdicts) == "complete reject release release complete"
     assert (calls, decoded, verdicts[2].delay) == ([[1, 3], [1], [3]], [1, 3, 1, 3], 30)
-    assert (verdicts[3].error, verdicts[3].delay) == ("no handler for this kind", 10)
+    assert (verdicts[3].error, verdicts[3].delay) == ("no handler for this kind", 30)
 
 
 def test_an_unknown_kind_can_be_given_back():

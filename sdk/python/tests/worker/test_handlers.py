@@ -124,7 +124,7 @@ def test_refuses_handlers_that_could_never_succeed():
 
 def test_an_unknown_kind_is_given_back(caplog):
     assert [run_item({"a": repr}, NewItem(1, kind=kind)).action for kind in "ab"] == ["complete", "release"]
-    assert "handled=['a'] delay=10" in caplog.text
+    assert "handled=['a'] delay=30" in caplog.text
 
 
 def test_middleware_runs_outermost_first_and_can_change_the_verdict():

@@ -17,7 +17,7 @@ class Policy:
     """The fields of the payload that are ignored."""
     ignore_unknown_fields: bool = False
     retries: Retries | None = None
-    unknown_delay: float = 10
+    unknown_delay: float = 30
     """The delay of a job that is left to a worker with other code."""
     declared: Json = field(default_factory=dict)
     """The queue's settings in the program, for a worker that may not read them from a node."""
@@ -30,11 +30,6 @@ class Policy:
         for name in ("failure_body", "named_zones", "ignore_unknown_fields"):
             if not isinstance(value := getattr(self, name), bool):
                 raise TypeError(f"{name} must be True or False, not {value!r}")
-
-    @property
-    def unreadable_delay(self) -> float:
-        """That of the other SDKs, unless the program has changed `unknown_kind_delay`."""
-        return 30 if self.unknown_delay == Policy.unknown_delay else self.unknown_delay
 
 
 def require_retired(retired: Sequence[str]) -> None:

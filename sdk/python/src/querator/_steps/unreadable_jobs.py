@@ -30,7 +30,7 @@ _ADVICE = (
 def leave(call: StepCall, subject: str, problem: str, if_fresh: Reject | None = None) -> NoReturn:
     """Ends the attempt, whatever the handler catches."""
     reason = cut_text(f"{subject} does not fit this worker's code: {problem}", _REASON_BYTES_MAX)
-    call.fail(Unreadable(call.attempt.policy.unreadable_delay, reason, if_fresh))
+    call.fail(Unreadable(call.attempt.policy.unknown_delay, reason, if_fresh))
 
 
 def leave_unknown_arguments(item: Item[Any], unknown: Sequence[str]) -> NoReturn:

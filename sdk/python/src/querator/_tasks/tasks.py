@@ -261,7 +261,7 @@ class Tasks:
         middleware: Sequence[Middleware] = (),
         trace: TraceMode = "parent",
         stack_traces: bool = True,
-        unknown_kind_delay: Duration = 10,
+        unknown_kind_delay: Duration = 30,
         prefetch: int = 0,
         cancel_grace: Duration = 5,
         health: int | str | None = None,

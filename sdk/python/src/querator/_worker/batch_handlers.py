@@ -98,7 +98,7 @@ def _decode(call: BatchCall, route: _Route) -> None:
 
 def _leave_to_newer_worker(item: Item[Any], unknown_fields: list[str]) -> None:
     reason = f"the payload does not fit this worker's code: {unknown_payload_problem(unknown_fields)}"
-    raise Unreadable(item._attempt.policy.unreadable_delay, cut_text(reason, _REASON_BYTES_MAX), None)
+    raise Unreadable(item._attempt.policy.unknown_delay, cut_text(reason, _REASON_BYTES_MAX), None)
 
 
 def _accept(call: BatchCall, returned: object) -> None:

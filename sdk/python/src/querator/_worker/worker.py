@@ -61,7 +61,7 @@ class Worker:
         middleware: Sequence[Middleware] = (),
         trace: TraceMode = "parent",
         stack_traces: bool = True,
-        unknown_kind_delay: Duration = 10,
+        unknown_kind_delay: Duration = 30,
         prefetch: int = 0,
         cancel_grace: Duration = 5,
         health: int | str | None = None,
@@ -88,9 +88,8 @@ class Worker:
           the outermost first.
         - `trace`: `parent` continues the producer's trace; `link` starts a new one that links to it.
         - `stack_traces`: false leaves the traceback out of the `error` of a failed item.
-        - `unknown_kind_delay`: how long an item without a handler waits. It uses no attempt, so it survives a
-          rolling deploy. An item whose values do not fit the code waits for 30 seconds, or for this delay if
-          you have changed it.
+        - `unknown_kind_delay`: how long an item waits if it has no handler, or if its values do not fit the
+          code. It uses no attempt, so it survives a rolling deploy.
         - `prefetch`: how many items a busy worker may lease in advance, up to 1,000. In a crash, each loses
           an attempt. Leave it at 0 for a queue with a rate or concurrency limit.
         - `cancel_grace`: how long a cancelled handler has to end. After that, it is logged as stuck, or its
