@@ -115,7 +115,8 @@ class Task(Generic[P, R_co]):
     def enqueue(self, /, *args: Any, **kwargs: Any) -> Job[Any]:
         """Adds a job with these arguments, and returns when it is stored (Celery: `delay`).
 
-        Arguments that do not fit the function raise `TypeError`. A missing queue is created.
+        Arguments that do not fit the function raise `TypeError`. A missing queue is created. Inside Django's
+        `atomic`, it raises `RuntimeError`; call it from `transaction.on_commit`.
         """
         item, key = self._item(args, kwargs), self._options.get("idempotency_key")
         return self._tasks.enqueue_all([item], idempotency_key=key)[0]

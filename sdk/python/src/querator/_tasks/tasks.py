@@ -18,6 +18,7 @@ from .._client.queues import write_options, write_settings
 from .._client.schedules import Schedule, checked_run_options
 from .._steps.policy import Policy
 from .._steps.retries import ErrorTypes, Retries, require_error_types
+from .._steps.transactions import refuse_enqueue_in_atomic
 from .._worker.handlers import Handler, Middleware
 from .._worker.worker import Worker
 from .declaration import SCHEDULE_NOTE, Declaration
@@ -227,6 +228,7 @@ class Tasks:
         self, items: Iterable[TaskItem[R]], *, idempotency_key: str | None = None
     ) -> list[Job[R]]:
         """Adds up to 1,000 jobs in one request: `tasks.enqueue_all(invoice.item(n) for n in orders)`."""
+        refuse_enqueue_in_atomic()
         items, client = self._own(items), self.client
         try:
             produced = client.produce_all(self.queue, items, idempotency_key=idempotency_key)
@@ -239,6 +241,7 @@ class Tasks:
         self, items: Iterable[TaskItem[R]], *, idempotency_key: str | None = None
     ) -> list[Job[R]]:
         """`enqueue_all` for asyncio."""
+        refuse_enqueue_in_atomic()
         items, client = self._own(items), self.async_client
         try:
             produced = await client.produce_all(self.queue, items, idempotency_key=idempotency_key)
