@@ -27,7 +27,7 @@ def test_batches_the_due_jobs_with_one_of_each_group_and_bisects(is_async):
     assert states == ["completed"] * 4 + ["dead", "completed"]
 
 
-def test_a_strict_worker_rejects_an_undecodable_job():
+def test_a_worker_rejects_an_undecodable_job():
     def store(items: list[Item[int]]): ...
 
     simulation = Simulation(Worker("q", store, batch_size=3))

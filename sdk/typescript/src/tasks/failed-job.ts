@@ -148,7 +148,7 @@ async function readCheckpoints(item: Item, { call }: FailureLink): Promise<Check
   try {
     return await listCheckpoints(call, item.queue, item.id, { of_failed_job: true });
   } catch (cause) {
-    if (!(cause instanceof QueratorError && cause.code === BAD_REQUEST && cause.reason !== "too-old")) throw cause;
+    if (!(cause instanceof QueratorError && cause.code === BAD_REQUEST)) throw cause;
     item.signal.throwIfAborted();
     return new Reject(`cannot read the steps of the failed job: ${cause.message}`, { cause });
   }

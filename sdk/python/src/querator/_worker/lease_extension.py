@@ -37,7 +37,6 @@ class Lease:
         """The item as the node sent it, without its payload. A child process reads its item from them."""
         self.isolated = isolated
         """An earlier lease ran out, so the item may crash its worker. It must run without other items."""
-        """The nodes support cancelling, so the worker can ask them about it."""
         self.arrived_at = time.monotonic()
         self.requested_at = self.arrived_at
         """When the call began that has brought the item."""
