@@ -133,6 +133,20 @@ final class RecordedDatabasesIT {
     }
   }
 
+  @Test
+  @Tag("long")
+  void doesNotRepeatACompletedDeadLetterThatWasSentWithoutABatch() throws IOException {
+    Recording recording = Recording.read(Release.V0_2_0, TextDatabase.Kind.POSTGRES);
+    TextDatabase database = TextDatabase.Kind.POSTGRES.fresh();
+    database.fill(OpenDeadLetter.withDeadLetterCompleted(recording));
+    Duration offset = Duration.between(Instant.now(), recording.madeAt()).plusHours(1);
+
+    try (TestServer server =
+        start(Release.V0_2_0.flags(database), TestDirectories.create("server"), offset)) {
+      assertThat(new OpenDeadLetter(server.api()).deadLettersBeforeTheNext()).isEmpty();
+    }
+  }
+
   private static TestServer start(List<String> flags, Path data, Duration clockOffset)
       throws IOException {
     Path file = TestDirectories.create("clock").resolve("offset");
