@@ -12,9 +12,13 @@ import io.querator.queue.transfer.legacy.LegacyTransfers.Delivery;
 import io.querator.storage.Micros;
 import io.querator.storage.PartitionKey;
 import io.querator.storage.PartitionStore;
+import io.querator.storage.Samples;
 import io.querator.storage.catalog.KeepRule;
 import io.querator.storage.catalog.QueueDefinition.Flow;
 import io.querator.storage.item.ItemHead;
+import io.querator.storage.state.KeyEntry;
+import io.querator.storage.state.KeyHash;
+import io.querator.storage.state.redrive.KeptJoinRecord;
 import java.lang.reflect.InvocationTargetException;
 import java.lang.reflect.Proxy;
 import java.time.Duration;
@@ -161,6 +165,34 @@ final class ChainsTest {
     assertThat(harness.dead).hasSize(1);
     assertThat(harness.redriven).isEmpty();
     assertThat(harness.loop.stats().chains().outgoing()).isZero();
+  }
+
+  @Test
+  void deletesTheJoinRecordOfAKeptRowThatIsGone() {
+    flow.produce("//parent");
+    FollowUp part =
+        new FollowUp(
+            new TransferTarget("parts", 0),
+            new PartitionKey(7),
+            LoopHarness.items("part").getFirst());
+    flow.ask(
+        new LeaseCommand.Split(
+            harness.lease(1).getFirst().id(),
+            new SplitRequest(List.of(part), "", Micros.of(SECOND), false, "", List.of(), false)));
+    letSecondsPass(2);
+    assertThat(flow.workOff(1)).hasSize(1);
+    long position =
+        harness.storedRows().stream().filter(ItemHead::isKept).findAny().orElseThrow().position();
+    harness.advance(Duration.ofDays(2));
+    letSecondsPass(2);
+    assertThat(harness.storedRows()).isEmpty();
+    KeyEntry orphan = new KeptJoinRecord(position, new KeyHash(1, 2)).encode();
+    harness.write(opened -> Samples.batch(opened).keys(List.of(orphan)).build());
+
+    harness.restart();
+    harness.settle();
+
+    assertThat(harness.storedKeys()).doesNotContain(orphan);
   }
 
   private void keep(int count) {

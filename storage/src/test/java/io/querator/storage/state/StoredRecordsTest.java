@@ -1,5 +1,6 @@
 package io.querator.storage.state;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
 
@@ -7,6 +8,7 @@ import io.querator.storage.item.AffinityKey;
 import io.querator.storage.item.ItemFlow;
 import io.querator.storage.item.Position;
 import io.querator.storage.state.IdempotencyRecord.Delayed;
+import io.querator.storage.state.checkpoint.CheckpointIndex;
 import java.util.Arrays;
 import java.util.HexFormat;
 import java.util.List;
@@ -33,6 +35,19 @@ final class StoredRecordsTest {
                     Arrays.toString(row.attempts())))
         .isEqualTo(expected);
     assertThat(LeaseRecord.decode(row)).isEqualTo(record);
+  }
+
+  @Test
+  void readsACheckpointIndexWithoutUsage() {
+    String stored =
+        """
+        {"origin":"job","generation":7,"end":1,"bytes":2,"largest":2,"recent":"OJSzuBqMYl-sAHefp8Beew"}
+        """;
+
+    CheckpointIndex index =
+        CheckpointIndex.decode(new StateEntry(CheckpointIndex.key("job"), stored.getBytes(UTF_8)));
+
+    assertThat(index.keysToDelete(index.recent())).containsExactly(index.recordKey(index.recent()));
   }
 
   @Test
