@@ -3,6 +3,7 @@ package io.querator.cli.apply;
 import com.google.protobuf.Message;
 import io.querator.cli.shell.CommandFailure;
 import io.querator.client.Call;
+import io.querator.client.QueueDeclaration;
 import io.querator.client.RefusalCode;
 import io.querator.client.message.PlannedChange;
 import io.querator.client.message.PlannedPut;
@@ -12,6 +13,7 @@ import io.querator.client.message.QueuesPutRequest;
 import io.querator.client.message.Reply;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
@@ -73,6 +75,11 @@ public final class Plan {
   private final List<PlannedChange> changes;
   private final Set<String> newDeadQueues;
 
+  /// The new dead-letter queues that no put of a source creates, because that would give them the
+  /// source's namespace. Their own puts would give them dead-letter queues, so they are created
+  /// first.
+  private final Set<String> createdFirst;
+
   /// Has the node check the whole file, and changes nothing.
   ///
   /// @throws CommandFailure if the file has mistakes, or the node cannot check it
@@ -80,7 +87,9 @@ public final class Plan {
     this.file = file;
     this.calls = calls;
     definitions = file.definitions();
-    changes = definitions.isEmpty() ? List.of() : askNode();
+    List<PlannedChange> asWritten = definitions.isEmpty() ? List.of() : askNode(Set.of());
+    createdFirst = deadQueuesWithAnUnwantedDefault(asWritten);
+    changes = createdFirst.isEmpty() ? asWritten : askNode(createdFirst);
     newDeadQueues =
         changes.stream().map(PlannedChange::getNewDeadQueue).collect(Collectors.toSet());
     Mistakes mistakes = new Mistakes(file.name());
@@ -93,9 +102,35 @@ public final class Plan {
     mistakes.check();
   }
 
-  private List<PlannedChange> askNode() {
+  private Set<String> deadQueuesWithAnUnwantedDefault(List<PlannedChange> planned) {
+    Set<String> deadQueues =
+        definitions.stream()
+            .map(definition -> definition.put().getQueue().getDeadQueue())
+            .collect(Collectors.toSet());
+    Set<String> found = new HashSet<>();
+    for (int i = 0; i < definitions.size(); i++) {
+      QueuesPutRequest put = definitions.get(i).put().getQueue();
+      if (definitions.get(i).put().hasQueue()
+          && planned.get(i).getResult().equals(CREATED)
+          && deadQueues.contains(put.getQueueName())
+          && !put.hasDeadQueue()
+          && new QueueDeclaration(put).newQueue().hasDeadQueue()) {
+        found.add(put.getQueueName());
+      }
+    }
+    return found;
+  }
+
+  /// @param withoutDeadQueue the queues that are planned with an empty `dead_queue`
+  private List<PlannedChange> askNode(Set<String> withoutDeadQueue) {
     QueuesPlanRequest.Builder request = QueuesPlanRequest.newBuilder();
-    definitions.forEach(definition -> request.addPuts(definition.put()));
+    for (Definition definition : definitions) {
+      PlannedPut.Builder put = definition.put().toBuilder();
+      if (put.hasQueue() && withoutDeadQueue.contains(definition.queue())) {
+        put.getQueueBuilder().setDeadQueue("");
+      }
+      request.addPuts(put);
+    }
     try {
       return calls.call(Call.QUEUES_PLAN, request.build()).getChangesList();
     } catch (RefusedException e) {
@@ -110,7 +145,7 @@ public final class Plan {
   private Optional<String> mistake(Definition definition, PlannedChange change) {
     if (change.hasError()) {
       Reply error = change.getError();
-      if (RefusalCode.QUEUE_EXISTS.text().equals(error.getDetailsMap().get(RefusalCode.DETAIL))) {
+      if (saysQueueExists(error)) {
         return Optional.of(
             "namespace is invalid; the queue exists in another namespace, and cannot move");
       }
@@ -197,6 +232,9 @@ public final class Plan {
   /// Returns the warnings.
   private List<String> put(PlannedPut put, QueuesPutRequest queue) {
     if (put.hasQueue()) {
+      if (createdFirst.contains(queue.getQueueName())) {
+        createDeadQueue(queue);
+      }
       return calls.call(Call.QUEUES_PUT, queue).getWarningsList();
     }
     if (put.hasSubscription()) {
@@ -215,6 +253,23 @@ public final class Plan {
       warnings.add(GENERATED_SECRET);
     }
     return warnings;
+  }
+
+  private void createDeadQueue(QueuesPutRequest queue) {
+    try {
+      calls.call(
+          Call.QUEUES_CREATE,
+          QueueDeclaration.newDeadQueue(queue.getQueueName(), queue.getNamespace()));
+    } catch (RefusedException e) {
+      // Several nodes may apply the same file at their start.
+      if (!saysQueueExists(e.reply)) {
+        throw e;
+      }
+    }
+  }
+
+  private static boolean saysQueueExists(Reply error) {
+    return RefusalCode.QUEUE_EXISTS.text().equals(error.getDetailsMap().get(RefusalCode.DETAIL));
   }
 
   private void report(Definition definition, PlannedChange change, Consumer<Step> steps) {

@@ -21,6 +21,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /// `querator apply`, `querator definitions` and the setting `apply`, on a node with API keys.
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
@@ -147,6 +148,30 @@ final class ApplyIT {
           .startsWith("0 created, 0 updated");
       assertThat(apply(rotating, changed, "-o", "json").each("result")).containsOnly("unchanged");
     }
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"_system", "small"})
+  void restoresADeadLetterQueueThatKeepsItsOwnDeadItems(String namespace) {
+    admin.ok(
+        "api queues.create",
+        "{\"queue_name\":\"failed\",\"namespace\":\"%s\",\"lease_timeout\":\"2m\",\"expire_timeout\":\"720h\",\"requested_partitions\":1}"
+            .formatted(namespace));
+    apply(admin, "queues: {jobs: {dead_queue: failed}}").with(0);
+    String printed = admin.ok("definitions failed jobs").out();
+    assertThat(printed).containsOnlyOnce("dead_queue").contains("876000h");
+    deleteJobsAndFailed();
+
+    assertThat(apply(admin, printed).with(0).out()).endsWith("2 created, 0 updated, 0 unchanged\n");
+
+    assertThat(admin.ok("definitions failed jobs").out()).isEqualTo(printed);
+    assertThat(apply(admin, printed).with(0).out()).startsWith("0 created, 0 updated");
+    deleteJobsAndFailed();
+  }
+
+  private void deleteJobsAndFailed() {
+    admin.ok("api queues.delete", "{\"queue_name\":\"jobs\"}");
+    admin.ok("api queues.delete", "{\"queue_name\":\"failed\"}");
   }
 
   @Test
