@@ -979,6 +979,7 @@ calls:
       - 400 keep is invalid; delete the subscriptions of the queue first
       - 400 queue does not exist; no such queue named '<n>'
       - 400 dead_queue is invalid; '<d>' belongs to another namespace
+      - 454 partition not available; partition '<p>' is failing, retry again
   /v1/queues.plan:
     tag: queues
     summary: Reports what a series of put calls would change, and changes nothing.
@@ -1099,6 +1100,7 @@ calls:
       - 400 partitions is invalid; there are too many partitions
       - 453 service is shutting down
       - 454 internal error, try your request again
+      - 454 partition not available; partition '<p>' is failing, retry again
   /v1/queues.list:
     tag: queues
     summary: Lists the queues of a namespace by name.

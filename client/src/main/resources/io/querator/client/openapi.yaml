@@ -1993,6 +1993,7 @@ paths:
         - 400 keep is invalid; delete the subscriptions of the queue first
         - 400 queue does not exist; no such queue named '<n>'
         - 400 dead_queue is invalid; '<d>' belongs to another namespace
+        - 454 partition not available; partition '<p>' is failing, retry again
   /v1/queues.plan:
     post:
       tags: [queues]
@@ -2192,6 +2193,7 @@ paths:
         - 400 partitions is invalid; there are too many partitions
         - 453 service is shutting down
         - 454 internal error, try your request again
+        - 454 partition not available; partition '<p>' is failing, retry again
   /v1/queues.list:
     post:
       tags: [queues]

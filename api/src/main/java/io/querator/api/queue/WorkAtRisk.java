@@ -2,10 +2,12 @@ package io.querator.api.queue;
 
 import io.querator.api.Refusals;
 import io.querator.client.GoDuration;
+import io.querator.queue.Outcome;
 import io.querator.queue.PendingWork;
 import io.querator.queue.chain.ChainStats;
 import io.querator.service.NodeService;
 import io.querator.service.ServedQueue;
+import io.querator.service.routing.PartitionSlot;
 import io.querator.service.stats.PartitionReport;
 import io.querator.service.stats.QueueStats;
 import io.querator.storage.catalog.DeadLetterRule;
@@ -14,6 +16,8 @@ import io.querator.storage.catalog.QueueDefinition;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Set;
+import java.util.stream.Collectors;
 
 /// Refuses a change of a queue that would reorder the work that it has now, and warns about one
 /// that loses or stops some. The statistics are collected only for such a change, which blocks.
@@ -58,25 +62,35 @@ record WorkAtRisk(NodeService service) {
           "Without strict_order, the items of '%s' that have a group can die again, and later items then overtake them. Those that have waited longer than expire_timeout expire now."
               .formatted(name));
     }
-    if (after.partitions() != before.partitions() && mayHaveUncopiedItems(queue)) {
-      throw Refusals.invalid(
-          "partitions is invalid; a subscription of '%s' is behind, and could get a group's items out of order: pause the producers, and repeat the change when it has caught up"
-              .formatted(name));
+    if (after.partitions() != before.partitions()) {
+      checkAllItemsAreCopied(queue);
     }
     return warnings;
   }
 
   /// Kept items stay in their partitions, while their groups may move to others.
-  private boolean mayHaveUncopiedItems(ServedQueue queue) {
+  private void checkAllItemsAreCopied(ServedQueue queue) {
     if (SubscriptionChanges.current(service, queue.record()).isEmpty()) {
-      return false;
+      return;
     }
     QueueStats stats = service.stats().ofOwners(queue);
-    return stats.chains().behindMicros() > 0
+    Set<Integer> available =
+        stats.partitions().stream()
+            .filter(one -> one.served() && !one.stalled())
+            .map(PartitionReport::index)
+            .collect(Collectors.toSet());
+    for (PartitionSlot partition : queue.partitions()) {
+      if (!available.contains(partition.index())) {
+        throw Refusals.notExecuted(partition.index(), Outcome.Reason.FAILING);
+      }
+    }
+    if (stats.chains().behindMicros() > 0
         || stats.chains().outgoing() > 0
-        || (queue.settings().keeping().topic() && stats.waiting() > 0)
-        || stats.partitions().stream().filter(PartitionReport::served).count()
-            < queue.partitions().size();
+        || (queue.settings().keeping().topic() && stats.waiting() > 0)) {
+      throw Refusals.invalid(
+          "partitions is invalid; a subscription of '%s' is behind, and could get a group's items out of order: pause the producers, and repeat the change when it has caught up"
+              .formatted(queue.name()));
+    }
   }
 
   /// Dead items count as scheduled until they have left, and no statistic tells them apart.

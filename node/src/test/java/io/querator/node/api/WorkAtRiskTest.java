@@ -123,6 +123,25 @@ class WorkAtRiskTest {
   }
 
   @Test
+  void namesTheUnavailablePartitionThatPreventsAChangeOfThePartitionCount() {
+    call("queues.put", "'keep':'1h'");
+    createPausedTarget();
+    call("subscriptions.put", "'name':'s','to':'target'");
+
+    isDown = true;
+    node.post("/v1/queue.produce", "{'queue_name':'jobs','request_timeout':'100ms','items':[{}]}");
+    String change = "{'queue_name':'jobs','requested_partitions':2}";
+    eventually()
+        .until(() ->
+            node.post("/v1/queues.plan", "{'puts':[{'queue':" + change + "}]}").status() != 200);
+    TestNode.Answer answer = node.post("/v1/queues.put", change);
+    isDown = false;
+
+    assertThat(answer.status()).isEqualTo(454);
+    assertThat(answer.body().path("message").asText()).contains("partition '0' is failing");
+  }
+
+  @Test
   void warnsIfANewLimitStopsAllDeliveries() {
     call("queues.put", "'requested_partitions':2");
     assertThat(plan("'flow':{'max_leased':5}")).isEmpty();
