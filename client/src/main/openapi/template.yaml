@@ -193,7 +193,7 @@ calls:
       The call is atomic, like queue.complete. Without `retry_at` and `delay`, the item waits for the queue's back-off, if it
       has one. If its time is in the past or less than 100 ms ahead, the item goes to the end of its partition with a new id.
       Otherwise it is scheduled for that time. `dead` moves
-      the item to the dead-letter queue, or deletes it if the queue has none. The call times out after `5m`.
+      the item to the dead-letter queue. The call times out after `5m`.
     requests:
       now-later-and-dead: {"queue_name":"email-queue","partition":0,"items":[{"id":"38j2WTwJsQKcKBGiDlBIgMHJnMb"},{"id":"38j2WTwJsQKcKBGiDlBIgMHJnMc","retry_at":"2036-03-01T09:00:00Z"},{"id":"38j2WTwJsQKcKBGiDlBIgMHJnMd","dead":true}]}
     errors:
@@ -957,7 +957,7 @@ calls:
     summary: Creates a queue with safe defaults, or applies the given settings to an existing queue.
     description: |
       Only `queue_name` is required. A new queue retries a failing item with exponential back-off, moves it to a dead-letter
-      queue after ten attempts, and keeps items for 30 days. Any number of processes can make this call at every start: it
+      queue after ten attempts, or after it has waited for 30 days. Any number of processes can make this call at every start: it
       writes nothing if nothing changes. Changing an existing queue also needs the permission `queue.update`.
     requests:
       only-a-name: {"queue_name":"email-queue"}
@@ -2343,7 +2343,7 @@ components:
         version: {type: string}
         notes:
           type: array
-          description: Warnings about a node that works, for example that authentication is off.
+          description: Warnings about a node that works, for example that it is open to everybody.
           items: {type: string}
         checks:
           type: object

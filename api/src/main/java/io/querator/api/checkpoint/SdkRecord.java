@@ -153,7 +153,7 @@ public sealed interface SdkRecord {
               fields.getOrDefault("failure.body", "")),
           rejection,
           "true".equals(fields.get("continued")),
-          // The modes before 0.6 store no `failure`, and fail the job's attempt instead.
+          // In a record without `failure`, the error has failed the job's attempt instead.
           count > 0 && rejection.isEmpty() && fields.containsKey("failure.type"));
     }
 

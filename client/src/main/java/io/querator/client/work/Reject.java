@@ -6,7 +6,7 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /// Thrown by a handler whose item can never succeed. The item moves to the dead-letter queue, or is
-/// deleted if there is none.
+/// deleted if the queue's `dead_queue` was set to an empty string.
 public final class Reject extends Verdict {
   private static final long serialVersionUID = 1;
 

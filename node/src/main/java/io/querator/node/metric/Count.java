@@ -19,7 +19,7 @@ enum Count {
   EXPIRED("queue_items_expired", "Items that died of `expire_timeout`.", PartitionStats::expired),
   DEAD(
       "queue_items_dead_lettered",
-      "Items that were moved to the dead-letter queue, or deleted because there is none.",
+      "Items that were moved to the dead-letter queue, or deleted as the queue's settings ask.",
       PartitionStats::dead),
   DROPPED(
       "queue_items_dropped",
