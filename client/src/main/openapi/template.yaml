@@ -624,7 +624,7 @@ calls:
     tag: queue
     summary: Pauses leasing, producing or both.
     description: |
-      The pause lasts until queue.resume, even across restarts. Items that are already leased can still be completed, extended
+      The pause lasts until queue.resume, even across restarts, and a further pause only adds to it. Items that are already leased can still be completed, extended
       and retried.
     requests:
       for-an-upgrade: {"queue_name":"email-queue","lease":true,"note":"mail server is being replaced"}

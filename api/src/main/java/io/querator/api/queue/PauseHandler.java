@@ -33,13 +33,23 @@ public record PauseHandler(NodeService service, QueueLookup queues, Deadlines de
     }
     Texts.checkNoNul("note", request.getNote());
     String name = request.getQueueName();
-    Pause pause = new Pause(request.getLease(), request.getProduce(), request.getNote());
     return Refusals.changed(
         name,
         service
             .definitions()
-            .update(name, before -> before.withPause(pause), deadlines.ofDefinition()),
+            .update(
+                name,
+                before -> before.withPause(added(before.pause(), request)),
+                deadlines.ofDefinition()),
         "");
+  }
+
+  /// A pause never ends an earlier one, which may be somebody else's.
+  private static Pause added(Pause before, QueuePauseRequest request) {
+    return new Pause(
+        before.lease() || request.getLease(),
+        before.produce() || request.getProduce(),
+        request.getNote().isEmpty() ? before.note() : request.getNote());
   }
 
   /// Also ends the holds of the queue's partitions. Their owners learn of that from the queue's

@@ -12,6 +12,7 @@ import java.util.Set;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /// The compiler does not notice if a call ignores a queue's setting, or resets one that the request
@@ -67,6 +68,18 @@ class QueueUpdatesTest {
 
     assertHasAll("jobs");
     assertThat(post("queues.info", "jobs", "").at("/paused/lease").asBoolean()).isTrue();
+  }
+
+  @ParameterizedTest
+  @CsvSource({"lease,produce", "produce,lease"})
+  void aPauseAddsToAnEarlierOne(String first, String second) {
+    post("queues.put", "jobs", "");
+    post("queue.pause", "jobs", "'note':'repair','" + first + "':true");
+
+    post("queue.pause", "jobs", "'" + second + "':true");
+
+    assertThat(post("queues.info", "jobs", "").path("paused"))
+        .hasToString("{\"lease\":true,\"produce\":true,\"note\":\"repair\"}");
   }
 
   @Test

@@ -234,8 +234,7 @@ public abstract class OrderAndHoldContract {
         .client()
         .putQueue(QueuesPutRequest.newBuilder().setQueueName(queue).setMaxAttempts(7).build());
     QueuePauseRequest.Builder pause = QueuePauseRequest.newBuilder().setQueueName(queue);
-    calls().client().pause(pause.setLease(true).build());
-    calls().client().pause(pause.setLease(false).setProduce(true).build());
+    calls().client().pause(pause.setProduce(true).build());
 
     assertDeliversNothing(queue);
     resume(queue);
