@@ -1015,6 +1015,8 @@ calls:
       - 400 strict_order is invalid; a topic's items do not fail, set it on the queues that subscribe
       - 400 dead_queue is invalid; '<q>' is a topic
       - $ref: '#/components/x-messages/failureHandlers'
+      - 400 paused is invalid; change it with queue.pause or queue.resume
+      - 400 push is invalid; change it with push.put or push.delete
   /v1/queues.update:
     tag: queues
     summary: Changes a queue.
@@ -1097,6 +1099,8 @@ calls:
       - 400 lease timeout is invalid; cannot be empty
       - 400 expire timeout is invalid; cannot be empty
       - 400 lease timeout is too long; <l> cannot be greater than the expire timeout <e>
+      - 400 paused is invalid; change it with queue.pause or queue.resume
+      - 400 push is invalid; change it with push.put or push.delete
       - 400 partitions is invalid; there are too many partitions
       - 453 service is shutting down
       - 454 internal error, try your request again

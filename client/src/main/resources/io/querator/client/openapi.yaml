@@ -265,7 +265,7 @@ paths:
         The call is atomic, like queue.complete. Without `retry_at` and `delay`, the item waits for the queue's back-off, if it
         has one. If its time is in the past or less than 100 ms ahead, the item goes to the end of its partition with a new id.
         Otherwise it is scheduled for that time. `dead` moves
-        the item to the dead-letter queue, or deletes it if the queue has none. The call times out after `5m`.
+        the item to the dead-letter queue. The call times out after `5m`.
       x-body-max-bytes: 256000
       x-body-max-text: 250.0KiB
       parameters:
@@ -1126,7 +1126,7 @@ paths:
       operationId: queuePause
       summary: Pauses leasing, producing or both.
       description: |
-        The pause lasts until queue.resume, even across restarts. Items that are already leased can still be completed, extended
+        The pause lasts until queue.resume, even across restarts, and a further pause only adds to it. Items that are already leased can still be completed, extended
         and retried.
       x-body-max-bytes: 256000
       x-body-max-text: 250.0KiB
@@ -1941,7 +1941,7 @@ paths:
       summary: Creates a queue with safe defaults, or applies the given settings to an existing queue.
       description: |
         Only `queue_name` is required. A new queue retries a failing item with exponential back-off, moves it to a dead-letter
-        queue after ten attempts, and keeps items for 30 days. Any number of processes can make this call at every start: it
+        queue after ten attempts, or after it has waited for 30 days. Any number of processes can make this call at every start: it
         writes nothing if nothing changes. Changing an existing queue also needs the permission `queue.update`.
       x-body-max-bytes: 512000
       x-body-max-text: 500.0KiB
@@ -2084,6 +2084,8 @@ paths:
         - 400 strict_order is invalid; a topic's items do not fail, set it on the queues that subscribe
         - 400 dead_queue is invalid; '<q>' is a topic
         - $ref: '#/components/x-messages/failureHandlers'
+        - 400 paused is invalid; change it with queue.pause or queue.resume
+        - 400 push is invalid; change it with push.put or push.delete
   /v1/queues.update:
     post:
       tags: [queues]
@@ -2190,6 +2192,8 @@ paths:
         - 400 lease timeout is invalid; cannot be empty
         - 400 expire timeout is invalid; cannot be empty
         - 400 lease timeout is too long; <l> cannot be greater than the expire timeout <e>
+        - 400 paused is invalid; change it with queue.pause or queue.resume
+        - 400 push is invalid; change it with push.put or push.delete
         - 400 partitions is invalid; there are too many partitions
         - 453 service is shutting down
         - 454 internal error, try your request again
@@ -4826,7 +4830,7 @@ components:
           x-protobuf-number: 300
           x-protobuf-type: repeated string
         cancellable:
-          description: All nodes support cancelling, so a worker can ask about these items with `check_only` in queue.extend.
+          description: A worker can ask whether these items were cancelled, with `check_only` in queue.extend.
           type: boolean
           x-protobuf-name: cancellable
           x-protobuf-number: 301
@@ -5206,7 +5210,7 @@ components:
           x-protobuf-number: 2
           x-protobuf-type: google.protobuf.Timestamp
         dead:
-          description: Moves the item to the dead-letter queue, or deletes it if the queue has none.
+          description: Moves the item to the dead-letter queue, or deletes it if `dead_queue` was set to an empty string.
           type: boolean
           x-protobuf-name: dead
           x-protobuf-number: 3
@@ -5498,7 +5502,7 @@ components:
           x-protobuf-number: 3
           x-protobuf-type: bool
         note:
-          description: A note for people, such as the reason for the pause.
+          description: A note for people, such as the reason for the pause. Without it, a paused queue keeps its note.
           type: string
           x-max-bytes: 2000
           x-protobuf-name: note
@@ -7522,7 +7526,7 @@ components:
           x-protobuf-number: 140
           x-protobuf-type: string
         topic:
-          description: Makes the queue a topic, whose items are not leased but copied to its subscriptions. A topic's `keep` is at least 1m, and defaults to its `expire_timeout`. An existing queue cannot become a topic, and the response then has a warning.
+          description: Makes the queue a topic, whose items are not leased but copied to its subscriptions. A topic's `keep` is at least 1m, and defaults to its `expire_timeout`. An existing queue cannot become a topic, so such a request is refused.
           type: boolean
           x-protobuf-name: topic
           x-protobuf-number: 141
@@ -7696,7 +7700,7 @@ components:
           x-protobuf-number: 103
           x-protobuf-type: bool
         paused:
-          description: Only in responses.
+          description: Change it with `queue.pause` and `queue.resume`. A request can only repeat the stored value.
           $ref: '#/components/schemas/QueuePaused'
           x-protobuf-name: paused
           x-protobuf-number: 104
@@ -7715,13 +7719,13 @@ components:
           x-protobuf-number: 140
           x-protobuf-type: string
         topic:
-          description: Makes the queue a topic, whose items are not leased but copied to its subscriptions. A topic's `keep` is at least 1m, and defaults to its `expire_timeout`. An existing queue cannot become a topic, and the response then has a warning.
+          description: Makes the queue a topic, whose items are not leased but copied to its subscriptions. A topic's `keep` is at least 1m, and defaults to its `expire_timeout`. An existing queue cannot become a topic, so such a request is refused.
           type: boolean
           x-protobuf-name: topic
           x-protobuf-number: 141
           x-protobuf-type: bool
         push:
-          description: Only in responses, and only if the cluster pushes the queue's items. Change it with `push.put`.
+          description: Present if the cluster pushes the queue's items. Change it with `push.put`. A request can only repeat the stored value.
           $ref: '#/components/schemas/Push'
           x-protobuf-name: push
           x-protobuf-number: 170
@@ -10487,7 +10491,7 @@ components:
       additionalProperties: false
       properties:
         mode:
-          description: '`open` if authentication is off, or `keys` if API keys are required.'
+          description: '`keys` if API keys are required, and otherwise `open`.'
           type: string
           x-protobuf-name: mode
           x-protobuf-number: 1
@@ -11706,7 +11710,7 @@ components:
         version: {type: string}
         notes:
           type: array
-          description: Warnings about a node that works, for example that authentication is off.
+          description: Warnings about a node that works, for example that it is open to everybody.
           items: {type: string}
         checks:
           type: object

@@ -40,6 +40,7 @@ public record CreateQueueHandler(
     String namespace = checkName(info, context.access());
     checks.deadQueue(info, namespace, "", context.access());
     QueueDefinition definition = definition(info, context.access());
+    IgnoredSettings.checkRepeated(info, definition);
     quotas.checkQueues(namespace, 1);
     return Refusals.changed(name, create(name, namespace, definition), "");
   }

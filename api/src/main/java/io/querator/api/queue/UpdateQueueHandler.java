@@ -38,9 +38,10 @@ record UpdateQueueHandler(QueueLookup queues, DefinitionChanges changes)
   private QueueDefinition changed(QueueRecord stored, QueueInfo request, CallAccess access) {
     QueueChecks checks = changes.checks();
     checks.deadQueue(request, stored.namespace(), stored.definition().deadQueue(), access);
-    return changes
-        .check(stored, kept(stored.definition(), request), request, access, checks::known)
-        .definition();
+    DefinitionChanges.Change change =
+        changes.check(stored, kept(stored.definition(), request), request, access, checks::known);
+    IgnoredSettings.checkRepeated(request, stored.definition());
+    return change.definition();
   }
 
   /// Returns the settings that apply if the request leaves them out. A request with `if_updated_at`

@@ -106,7 +106,7 @@ record WorkAtRisk(NodeService service) {
         keep.isZero()
             ? "jobs of '%s'".formatted(name)
             : "jobs of '%s' that died more than %s ago".formatted(name, GoDuration.format(keep));
-    return "The dead-letter queue '%s' is not empty. If it has %s, they lose their progress, and a redrive repeats their finished steps."
+    return "The dead-letter queue '%s' is not empty. If it has %s, they lose their progress, and can only be restarted, which repeats their finished steps."
         .formatted(deadQueue, jobs);
   }
 

@@ -94,6 +94,21 @@ class QueueUpdatesTest {
   }
 
   @Test
+  void anUpdateCanRepeatThePauseButCannotChangeIt() {
+    post("queues.put", "jobs", "");
+    post("queue.pause", "jobs", "'lease':true");
+    String info = post("queues.info", "jobs", "").toString();
+
+    assertThat(update(info).status()).isEqualTo(200);
+    assertThat(update("{'queue_name':'jobs','paused':{}}").body().path("message").asText())
+        .startsWith("paused is invalid");
+  }
+
+  private TestNode.Answer update(String body) {
+    return node.post("/v1/queues.update", body);
+  }
+
+  @Test
   void anUpdateClearsTheSettingsThatItNamesWithEmptyValues() {
     post("queues.put", "jobs", ALL);
 

@@ -737,6 +737,7 @@ public record Contract(
             "lease timeout is too long; 1h0m0.001s cannot be greater than the expire timeout 1h0m0s",
             "{'lease_timeout':'1h0m0.001s'}")
         .and(more -> chains.definition(more, true))
+        .and(Contract::ofOtherCalls)
         .build();
   }
 
@@ -758,7 +759,16 @@ public record Contract(
             "{'lease_timeout':'2h'}")
         .and(more -> chains.definition(more, false))
         .and(chains::subscribed)
+        .and(Contract::ofOtherCalls)
         .build();
+  }
+
+  private static Rules.Builder ofOtherCalls(Rules.Builder rules) {
+    return rules
+        .refuses(
+            "paused is invalid; change it with queue.pause or queue.resume",
+            "{'paused':{'lease':true}}")
+        .refuses("push is invalid; change it with push.put or push.delete", "{'push':{}}");
   }
 
   private Rules delete() {

@@ -7,11 +7,9 @@ import static org.awaitility.Awaitility.await;
 
 import com.google.protobuf.Timestamp;
 import io.querator.client.QueratorClient;
-import io.querator.client.message.Push;
 import io.querator.client.message.QueueInfo;
 import io.querator.client.message.QueueLeaseItem;
 import io.querator.client.message.QueuePauseRequest;
-import io.querator.client.message.QueuePaused;
 import io.querator.client.message.QueueProduceItem;
 import io.querator.client.message.QueueReason;
 import io.querator.client.message.QueueRedriveRequest;
@@ -219,15 +217,9 @@ final class TopicsIT {
     client.updateQueue(info);
     assertThat(warnings).isEmpty();
 
-    client.updateQueue(
-        info.toBuilder()
-            .setNamespace("other")
-            .setPush(Push.getDefaultInstance())
-            .setPaused(QueuePaused.newBuilder().setLease(true))
-            .build());
+    client.updateQueue(info.toBuilder().setNamespace("other").build());
 
-    assertThat(String.join(" ", warnings))
-        .contains("stays in the namespace", "push.put", "queue.pause");
+    assertThat(String.join(" ", warnings)).contains("stays in the namespace");
     assertThatThrownBy(() ->
             client.updateQueue(QueueInfo.newBuilder().setQueueName(mail).setTopic(true).build()))
         .hasMessageContaining("is not a topic");
