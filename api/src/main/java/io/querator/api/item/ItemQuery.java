@@ -82,8 +82,8 @@ record ItemQuery(
               .formatted(TEXTS_MAX, TEXT_BYTES_MAX));
     }
     Texts.checkSize("schedule", request.getSchedule(), Limits.SCHEDULE_NAME_BYTES_MAX);
-    ItemFlows.checkName("tenant", request.getTenant());
     ItemFlows.checkName("ancestor_tenant", request.getAncestorTenant());
+    ItemFlows.checkName("tenant", request.getTenant());
     ItemFlows.checkName("group", request.getGroup());
     Duration age = Durations.delay("older_than", request.getOlderThan());
     Duration ageMax = Durations.upTo("newer_than", request.getNewerThan(), Limits.KEEP_MAX);
