@@ -25,6 +25,7 @@ import io.querator.client.message.QueueReloadRequest;
 import io.querator.client.message.QueueResumeRequest;
 import io.querator.client.message.QueueTenant;
 import io.querator.client.message.QueueWaitRequest;
+import io.querator.client.message.QueuesInfoRequest;
 import io.querator.client.message.QueuesOverviewRequest;
 import io.querator.client.message.QueuesPutRequest;
 import io.querator.client.message.Reply;
@@ -709,6 +710,21 @@ final class PushIT {
     }
 
     assertThat(receiver.bodies()).hasSize(600).doesNotHaveDuplicates();
+  }
+
+  @Test
+  void letsAnUpdateOfTheQueueRepeatThePushSettingsButNotChangeThem() {
+    String name = pushing(toUrl()).name();
+    QueueInfo.Builder info =
+        client.queueInfo(QueuesInfoRequest.newBuilder().setQueueName(name).build()).toBuilder();
+
+    client.updateQueue(info.build());
+    info.getPushBuilder().setUrl(receiver.url("/..."));
+    client.updateQueue(info.build());
+
+    info.getPushBuilder().setUrl(receiver.url("/other"));
+    assertThat(server.api().refused(Call.QUEUES_UPDATE, info).getMessage())
+        .startsWith("push is invalid");
   }
 
   @Test
