@@ -108,14 +108,20 @@ export class JobCalls {
     return { ...job.write({ ...fields, signal: true }, this.store.now), job_dead: isDead };
   }
 
-  #reschedule({ queue_name, ids = [], delay, enqueue_at, protect_joins }: JobFields): messages.StorageItemsRunResponse {
+  #reschedule({
+    queue_name,
+    ids = [],
+    delay,
+    enqueue_at,
+    protect_joins = true,
+  }: JobFields): messages.StorageItemsRunResponse {
     const movable = (delay ?? enqueue_at) ? ["waiting", "delayed", "retrying"] : ["delayed", "retrying", ...WAITS];
     const [skipped, not_found, waiting_for_parts]: [string[], string[], string[]] = [[], [], []];
     for (const id of ids) {
       const job = this.store.find({ queue_name, id });
       const phase = job?.phase(this.store.now) ?? "gone";
       if (!job) not_found.push(id);
-      else if (movable.includes(phase) && phase === "waiting_for_parts" && protect_joins !== false) waiting_for_parts.push(id);
+      else if (movable.includes(phase) && phase === "waiting_for_parts" && protect_joins) waiting_for_parts.push(id);
       else if (movable.includes(phase)) {
         job.moveTo(this.store.dueAt({ delay, enqueue_at }));
         continue;
