@@ -165,7 +165,7 @@ export class FakeQueue {
       !kinds.some((kind) => /(^|[./])[#+>]($|[./])|,/.test(kind)),
       "kinds is invalid; the only wildcard is *, and each kind needs its own entry",
     );
-    return this.#replaceSubscription(fields, [{ ...fields, since: old.since } as Fields]);
+    return this.#replaceSubscription(fields, [{ ...fields, since: old.since }]);
   }
 
   #replaceSubscription({ queue_name, name }: Fields, replacement: Fields[]): object {
