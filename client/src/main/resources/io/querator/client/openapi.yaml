@@ -1042,6 +1042,9 @@ paths:
         - 400 until is invalid; not within the years 1 to 9999
         - 400 until is invalid; must be later than 'since'
         - 400 subscription is invalid; a queue can have at most 100
+        - "400 subscription is invalid; '<n>' exists with another to or since: leave out since to continue it, use another name, or delete it first"
+        - 400 kinds is invalid; the only wildcard is *, and each kind needs its own entry, but found '<kind>'
+        - "400 since is invalid; the number of partitions changed at '<time>', so a group's items could arrive out of order: start later, or send accept_reordering (--accept-reordering)"
         - $ref: '#/components/x-messages/partition'
   /v1/subscriptions.list:
     post:
@@ -1249,6 +1252,7 @@ paths:
         - 400 to is invalid; cannot contain a NUL character
         - 400 to is invalid; '<q>' is the dead queue itself
         - 400 selector is required; the request selects all items
+        - 400 <field> is invalid; an empty value would select everything, so give a value or leave the field out
         - 400 to is invalid; no such queue named '<q>'
         - 400 kind is invalid; cannot be greater than '2000' characters
         - 400 kind is invalid; cannot contain a NUL character
@@ -1400,6 +1404,7 @@ paths:
         - 400 every is invalid; maximum is '8760h0m0s' but '<d>' was requested
         - 400 every is invalid; cannot be less than '1s'
         - 400 time_zone is invalid; expected a name such as 'Europe/Berlin' or 'UTC'
+        - 400 time_zone is invalid; 'every' counts from midnight UTC, so for local times use 'cron', such as '0 0 * * *'
         - 400 cron is invalid; <why>
         - 400 item is invalid; a schedule says when, so leave out 'enqueue_at' and 'delay'
         - 400 item is invalid; use 'overlap' in place of 'unique', 'replace' and 'max_delay'
@@ -1748,6 +1753,7 @@ paths:
         - $ref: '#/components/x-messages/queueName'
         - 400 invalid clear request; one of 'queue', 'scheduled' must be true
         - 400 selector is required; the request selects all items
+        - 400 <field> is invalid; an empty value would select everything, so give a value or leave the field out
         - 400 tenant is invalid; cannot contain a NUL character
         - 400 tenant is invalid; cannot be greater than '500' characters
         - 400 group is invalid; cannot contain a NUL character
@@ -1982,6 +1988,8 @@ paths:
       x-messages:
         - $ref: '#/components/x-messages/newQueue'
         - 400 queue has changed; read '<n>' again, and repeat your change
+        - "400 topic is invalid; '<q>' is not a topic, and an existing queue cannot become one: delete it and create it again, or use another name"
+        - "400 partitions is invalid; a subscription of '<q>' is behind, and could get a group's items out of order: pause the producers, and repeat the change when it has caught up"
         - '400 keep is invalid; <go text> - expected format: 30s, 5m or 24h'
         - 400 keep is invalid; cannot be negative
         - 400 keep is invalid; maximum is '87600h0m0s' but '<d>' was requested
@@ -2123,6 +2131,8 @@ paths:
       x-messages:
         - $ref: '#/components/x-messages/transport'
         - 400 queue has changed; read '<n>' again, and repeat your change
+        - "400 topic is invalid; '<q>' is not a topic, and an existing queue cannot become one: delete it and create it again, or use another name"
+        - "400 partitions is invalid; a subscription of '<q>' is behind, and could get a group's items out of order: pause the producers, and repeat the change when it has caught up"
         - '400 keep is invalid; <go text> - expected format: 30s, 5m or 24h'
         - 400 keep is invalid; cannot be negative
         - 400 keep is invalid; maximum is '87600h0m0s' but '<d>' was requested
@@ -3402,6 +3412,7 @@ paths:
         - 400 name is invalid; cannot contain a NUL character
         - 400 namespace_scope is invalid; cannot contain a NUL character
         - 400 queues is invalid; cannot be more than 100
+        - 400 <field> is invalid; an empty value would select everything, so give a value or leave the field out
         - 400 queues is invalid; '<q>' matches no queue name
         - 400 permission is invalid; '<p>' is not a recognized permission
         - '400 expires_in is invalid; <go text> - expected format: 24h or 720h'
@@ -4268,6 +4279,7 @@ components:
       - 403 access denied
       - 500 Internal Error
     newItem:
+      - 400 item is invalid; give the payload in either 'bytes' or 'utf8'
       - 400 kind is invalid; cannot contain a NUL character
       - 400 reference is invalid; cannot contain a NUL character
       - 400 encoding is invalid; cannot contain a NUL character
@@ -11067,7 +11079,7 @@ components:
           x-protobuf-number: 20
           x-protobuf-type: int32
         missed:
-          description: Matching items that a node of 0.8.0 or earlier removed before they were copied.
+          description: Matching items that were removed before they were copied, which no node of this release does.
           type: integer
           format: int32
           readOnly: true
