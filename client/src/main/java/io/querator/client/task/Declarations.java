@@ -50,7 +50,9 @@ record Declarations(QueratorClient client, TaskRules rules) {
       Registration registration = requireNonNull(registrations.get(name));
       Optional<QueueInfo> before =
           registration.hasHandlers() || hasSettings(queue) ? read(name) : Optional.empty();
-      allowed.put(name, call("declare the queue '" + name + "'", () -> putQueue(queue, before)));
+      QueuesPutRequest changes =
+          hasOwnKeep(before, tasks) ? queue.toBuilder().clearKeep().build() : queue;
+      allowed.put(name, call("declare the queue '" + name + "'", () -> putQueue(changes, before)));
       call(
           "register the failure handlers of the queue '" + name + "'",
           () -> register(registration, before));
@@ -64,6 +66,17 @@ record Declarations(QueratorClient client, TaskRules rules) {
     allowed.forEach((name, mayDeclare) ->
         declareSchedules(
             name, tasks.stream().filter(task -> task.queue().equals(name)).toList(), mayDeclare));
+  }
+
+  /// A default must not shorten the time that an operator has chosen, which would delete jobs.
+  private static boolean hasOwnKeep(Optional<QueueInfo> stored, List<ObjectTask<?, ?>> tasks) {
+    return stored
+        .filter(queue -> !List.of("", "0s").contains(queue.getKeep()))
+        .filter(queue ->
+            tasks.stream()
+                .filter(task -> task.queue().equals(queue.getQueueName()))
+                .allMatch(task -> task.signature.queue().keepIsDefault()))
+        .isPresent();
   }
 
   private Optional<QueueInfo> read(String queue) {

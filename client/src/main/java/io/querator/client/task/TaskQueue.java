@@ -12,14 +12,16 @@ import java.util.function.Consumer;
 /// copy, and none contacts a node.
 public final class TaskQueue {
   private final QueuesPutRequest declaration;
+  private final boolean keepIsDefault;
 
-  private TaskQueue(QueuesPutRequest declaration) {
+  private TaskQueue(QueuesPutRequest declaration, boolean keepIsDefault) {
     this.declaration = declaration;
+    this.keepIsDefault = keepIsDefault;
   }
 
   /// Describes a queue with the defaults of `queues.put`.
   public static TaskQueue named(String name) {
-    return new TaskQueue(QueuesPutRequest.newBuilder().setQueueName(name).build());
+    return new TaskQueue(QueuesPutRequest.newBuilder().setQueueName(name).build(), false);
   }
 
   /// Keeps jobs for this long after their end, up to 3,650 days. Results, aliases and checkpoints
@@ -27,6 +29,11 @@ public final class TaskQueue {
   public TaskQueue keep(Duration time) {
     String text = Timing.format("keep", time, Duration.ZERO, Limits.KEEP_MAX);
     return settings(queue -> queue.setKeep(text));
+  }
+
+  /// Like [#keep], but a worker leaves the queue as it is if that already keeps jobs.
+  public TaskQueue keepByDefault(Duration time) {
+    return new TaskQueue(keep(time).declaration, true);
   }
 
   /// Makes this a topic, whose subscriptions copy its jobs to other queues. A publisher that starts
@@ -45,7 +52,9 @@ public final class TaskQueue {
   public TaskQueue settings(Consumer<QueuesPutRequest.Builder> change) {
     QueuesPutRequest.Builder changed = declaration.toBuilder();
     change.accept(changed);
-    return new TaskQueue(changed.setQueueName(name()).build());
+    return new TaskQueue(
+        changed.setQueueName(name()).build(),
+        keepIsDefault && changed.getKeep().equals(declaration.getKeep()));
   }
 
   /// Defines a task.
@@ -92,6 +101,10 @@ public final class TaskQueue {
 
   public String name() {
     return declaration.getQueueName();
+  }
+
+  boolean keepIsDefault() {
+    return keepIsDefault;
   }
 
   QueuesPutRequest declaration() {

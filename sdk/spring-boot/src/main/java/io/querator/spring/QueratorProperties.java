@@ -1,7 +1,5 @@
 package io.querator.spring;
 
-import static java.util.Objects.requireNonNullElse;
-
 import io.querator.client.GoDuration;
 import io.querator.client.Limits;
 import io.querator.client.task.TaskQueue;
@@ -50,9 +48,9 @@ public record QueratorProperties(
     }
   }
 
-  /// Except for `keep`, an existing queue retains each setting that is not given.
+  /// An existing queue retains each setting that is not given.
   ///
-  /// @param keep How long jobs are kept after their end. Defaults to 7 days.
+  /// @param keep How long jobs are kept after their end. A queue that keeps none gets 7 days.
   /// @param maxAttempts After how many attempts a job moves to the dead-letter queue.
   /// @param leaseTimeout How long the job of a crashed worker waits before it runs again.
   /// @param retryDelay The delay before the first retry.
@@ -79,8 +77,8 @@ public record QueratorProperties(
           "the queue's name '"
               + name
               + "' must not be empty, or contain spaces or '~'; set querator.queue or the attribute queue");
-      return TaskQueue.named(name)
-          .keep(requireNonNullElse(keep, Duration.ofDays(7)))
+      TaskQueue plain = TaskQueue.named(name);
+      return (keep == null ? plain.keepByDefault(Duration.ofDays(7)) : plain.keep(keep))
           .settings(queue -> {
             Optional.ofNullable(maxAttempts).ifPresent(queue::setMaxAttempts);
             Optional.ofNullable(leaseTimeout)

@@ -7,6 +7,7 @@ import static org.awaitility.Awaitility.await;
 
 import io.querator.client.QueratorClient;
 import io.querator.client.QueratorException;
+import io.querator.client.message.QueuesInfoRequest;
 import io.querator.client.message.QueuesPutRequest;
 import io.querator.client.task.Job;
 import io.querator.client.task.JobState;
@@ -235,6 +236,20 @@ final class RealNodeIT {
 
           await().until(() -> context.getBean(Events.class).heard.size() == 1);
         });
+  }
+
+  @Test
+  void leavesTheKeepThatAnOperatorHasChosen() {
+    QueratorClient client = shop.getBean(QueratorClient.class);
+    client.putQueue(QueuesPutRequest.newBuilder().setQueueName("archive").setKeep("2160h").build());
+    QueuesInfoRequest info = QueuesInfoRequest.newBuilder().setQueueName("archive").build();
+
+    application
+        .withUserConfiguration(Events.class)
+        .withPropertyValues("querator.queue=archive", "querator.queues.archive.max-attempts=77")
+        .run(_ -> await().until(() -> client.queueInfo(info).getMaxAttempts() == 77));
+
+    assertThat(client.queueInfo(info).getKeep()).isEqualTo("2160h0m0s");
   }
 
   @Test
