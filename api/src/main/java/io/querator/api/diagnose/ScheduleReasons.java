@@ -46,12 +46,8 @@ record ScheduleReasons(ShownSchedules schedules) {
   }
 
   private static QueueReason skipped(Schedule schedule) {
-    // If the schedule names its own group, any item of that group may have blocked the run.
-    String group = schedule.getItem().getGroup();
     String other =
-        group.isEmpty() && schedule.hasLastAt()
-            ? "the run of " + time(schedule.getLastAt())
-            : "an item of its group";
+        schedule.hasLastAt() ? "the run of " + time(schedule.getLastAt()) : "an earlier item";
     return Reasons.reason(
         "schedule_skipped",
         schedule.getSkipped(),

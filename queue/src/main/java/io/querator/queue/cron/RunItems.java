@@ -29,6 +29,9 @@ public record RunItems(TurnContext turn, IncomingItems incoming) {
   public static final String NAME_HEADER = "schedule";
   static final String TIME_HEADER = "schedule-time";
 
+  /// Stored keys contain this text, so it must never change.
+  private static final String KEY_PREFIX = "querator:schedule:";
+
   /// @param time the run's due time
   CronRun begin(ScheduleDefinition schedule, long time, RunTargets targets) {
     ItemExtra extra = extra(schedule, time);
@@ -40,9 +43,11 @@ public record RunItems(TurnContext turn, IncomingItems incoming) {
       // that it is routed like any other.
       target = Optional.of(turn.settings().queue());
     }
-    return target.isEmpty()
-        ? add(schedule.item().with(extra), schedule.overlap())
-        : send(schedule, time, extra, target.get());
+    if (target.isPresent()) {
+      return send(schedule, time, extra, target.get());
+    }
+    incoming.readUniqueKey(extra.flow());
+    return add(schedule.item().with(extra), schedule.overlap());
   }
 
   /// Adds the item of a run that another partition has transferred. The caller must ensure that the
@@ -57,10 +62,17 @@ public record RunItems(TurnContext turn, IncomingItems incoming) {
     headers.put(NAME_HEADER, schedule.name());
     headers.put(TIME_HEADER, Micros.instant(time).toString());
     ItemFlow flow = given.flow();
-    if (flow.group().isEmpty() && schedule.overlap() != Overlap.ALLOW) {
-      flow = new ItemFlow(flow.priority(), flow.tenant(), "schedule/" + schedule.name());
-    }
-    return given.withHeaders(headers).with(flow);
+    return given
+        .withHeaders(headers)
+        .with(schedule.overlap() == Overlap.ALLOW ? flow : ofOneSchedule(flow, schedule.name()));
+  }
+
+  /// Returns a flow whose only duplicates are the other runs of the schedule. A group that the
+  /// schedule names can have other items too, so the runs get a key there.
+  private static ItemFlow ofOneSchedule(ItemFlow flow, String name) {
+    return flow.group().isEmpty()
+        ? new ItemFlow(flow.priority(), flow.tenant(), "schedule/" + name)
+        : new ItemFlow(flow.priority(), flow.tenant(), flow.group(), KEY_PREFIX + name);
   }
 
   private CronRun.Ended add(ItemContent content, Overlap overlap) {

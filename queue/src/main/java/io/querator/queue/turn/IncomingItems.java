@@ -27,8 +27,11 @@ import io.querator.storage.state.LocationRecord;
 import io.querator.storage.state.UniqueRecord;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -39,6 +42,7 @@ public final class IncomingItems {
   private final TurnContext turn;
   private final PartitionMemory memory;
   private final TurnPrefetch prefetch;
+  private final Map<KeyHash, KeyEntry> keysReadLater = new HashMap<>();
 
   /// Caches the decoded `extra` of the last item, because the items of a request usually have the
   /// same.
@@ -54,13 +58,26 @@ public final class IncomingItems {
   }
 
   /// Returns the key with this hash, including this turn's changes, or null. A stored key is found
-  /// only if it was prefetched.
+  /// only if it was prefetched, or read by [#readUniqueKey].
   public @Nullable KeyEntry known(KeyHash hash) {
     KeyEntry added = turn.changes().added(hash);
     if (added != null) {
       return added;
     }
-    return turn.changes().removes(hash) ? null : prefetch.keys().get(hash);
+    if (turn.changes().removes(hash)) {
+      return null;
+    }
+    KeyEntry prefetched = prefetch.keys().get(hash);
+    return prefetched == null ? keysReadLater.get(hash) : prefetched;
+  }
+
+  /// Reads the stored unique key of an item that no command of this turn has brought. Blocks if
+  /// `flow` has a unique key.
+  public void readUniqueKey(ItemFlow flow) {
+    if (!flow.uniqueKey().isEmpty()) {
+      keysReadLater.putAll(
+          turn.rows().keysFrom(KeyEntry.KEPT, Set.copyOf(UniqueRecord.hashes(flow))));
+    }
   }
 
   boolean isImported(String sourceId) {

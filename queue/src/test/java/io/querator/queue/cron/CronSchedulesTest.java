@@ -16,6 +16,10 @@ import io.querator.queue.LoopHarness;
 import io.querator.queue.Outcome;
 import io.querator.queue.RemovalCommand;
 import io.querator.storage.Micros;
+import io.querator.storage.item.ItemContent;
+import io.querator.storage.item.ItemExtra;
+import io.querator.storage.item.ItemFlow;
+import io.querator.storage.state.ScheduleDefinition;
 import io.querator.storage.state.ScheduleDefinition.Overlap;
 import io.querator.storage.state.ScheduleDefinition.Timing;
 import java.nio.charset.StandardCharsets;
@@ -94,6 +98,28 @@ final class CronSchedulesTest {
     busy.advance(MINUTE);
     assertThat(busy.workOff()).containsExactly("00:04");
     assertThat(busy.progress().isSkipping()).isFalse();
+  }
+
+  @ParameterizedTest
+  @CsvSource({"SKIP,false,''", "SKIP,true,''", "QUEUE,false,00:03", "QUEUE,true,00:03"})
+  void overlapsOnlyWithItsOwnRunsInASharedGroup(Overlap overlap, boolean elsewhere, String later) {
+    CronHarness shared = new CronHarness(elsewhere);
+    ItemContent item =
+        LoopHarness.content("x", "").with(ItemExtra.NONE.with(new ItemFlow(2, "", "db")));
+    for (String name : List.of("backup", "invoice")) {
+      shared.put(
+          new ScheduleDefinition(name, MINUTELY, item, overlap, HOUR, Duration.ZERO, false, ""));
+    }
+
+    shared.advance(MINUTE);
+    shared.advance(MINUTE);
+    List<LeasedItem> held = shared.affinityKey.lease(1);
+    shared.advance(MINUTE);
+    shared.complete(held);
+
+    assertThat(String.join(" ", shared.workOff())).isEqualTo(("00:01 " + later).strip());
+    shared.advance(MINUTE);
+    assertThat(shared.workOff()).containsExactly("00:04", "00:04");
   }
 
   @ParameterizedTest
