@@ -22,7 +22,7 @@ import java.util.random.RandomGenerator;
 /// @param retries the back-off for retries that do not give a time
 /// @param paused whether leasing is paused, in which case lease requests wait
 /// @param pauses the paused periods, which do not count towards expiry
-/// @param dropsExpired whether expired items are deleted even if there is a dead-letter queue
+/// @param dropsExpired whether expiry can delete items; see [#dropsExpired(ItemHead)]
 /// @param producePaused whether the queue is paused for producers
 /// @param strictOrder see [#keepsInOrder]
 /// @param dropsDead whether dead items are deleted. Otherwise they wait in the partition until
@@ -136,6 +136,12 @@ public record QueueSettings(
   /// group. See ADR 70.
   public boolean keepsInOrder(ItemHead head) {
     return strictOrder && head.hasGroup();
+  }
+
+  /// Whether this item is deleted when it expires. A dead-letter queue deletes only what was moved
+  /// into it, which has a source id. The items that were produced to it die as in any other queue.
+  public boolean dropsExpired(ItemHead head) {
+    return dropsExpired && !(holdsDeadLetters && head.sourceId().isEmpty());
   }
 
   /// Returns a row with the expiry time that applies to it. A dead letter gets the whole expire

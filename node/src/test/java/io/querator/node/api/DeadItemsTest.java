@@ -13,6 +13,7 @@ import io.querator.storage.catalog.QueueDefinition.Pause;
 import io.querator.storage.catalog.QueueDefinition.RetryRule;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.List;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
 
@@ -140,6 +141,22 @@ class DeadItemsTest {
     await().until(() -> scheduled("jobs") == 0);
     awaitItems("jobs-dead", 0);
     assertThat(scheduled("jobs-dead")).isZero();
+  }
+
+  @Test
+  void aDeadLetterQueueKeepsTheExpiredItemsThatWereProducedToIt() {
+    String brief = ",'lease_timeout':'1ms','expire_timeout':'1ms','requested_partitions':1";
+    ok("queues.create", "failed", brief);
+    ok("queues.put", "jobs", ",'dead_queue':'failed'");
+    ok("queues.put", "mark-dead", brief);
+
+    for (String queue : List.of("failed", "mark-dead")) {
+      node.produce(queue, "own");
+
+      awaitNotice(queue, "itself a dead-letter queue");
+    }
+    ok("queues.put", "failed", ",'dead_queue':'rescued'");
+    awaitItems("rescued", 1);
   }
 
   private void kill(String queue) {

@@ -592,10 +592,10 @@ public final class TurnContext {
       totals.expired++;
     }
     chain.ended(head, ItemChain.Ending.failed(text(reason)), error);
-    if (!memory.chains.isInUse() && (settings.dropsDead() || settings.dropsExpired())) {
+    if (!memory.chains.isInUse() && (settings.dropsDead() || settings.dropsExpired(head))) {
       discards(head);
     }
-    if (reason == DropReason.EXPIRED && settings.dropsExpired()) {
+    if (reason == DropReason.EXPIRED && settings.dropsExpired(head)) {
       totals.dropped++; // The queue asks for this, so it is not logged as a warning.
       keepOrRemove(head, error);
       return;
