@@ -2221,6 +2221,7 @@ components:
       - 400 sqs is invalid; cannot contain a NUL character
       - 400 sqs is invalid; cannot be greater than '65536' bytes
       - 400 strict_order is invalid; an SQS queue, or another queue with drop_expired, cannot have it
+      - 400 max attempts is invalid; an SQS queue would delete its failing items, so name a dead_queue or send 0
     failureHandlers:
       - 400 failure_handlers is invalid; each entry needs the kind of the jobs that it handles
       - 400 failure_handlers is invalid; the kind '<kind>' may occur only once

@@ -87,6 +87,7 @@ public record CreateQueueHandler(
                 FlowFields.flow(info, Flow.NONE))
             .withOptions(OptionFields.of(info, QueueOptions.NONE))
             .withDeadQueue(info.getDeadQueue(), new DeadLetterRule(dropDead, false, false));
+    QueueChecks.sqsAttempts(null, definition);
     checks.definition(definition);
     return KeepFields.created(info, definition);
   }

@@ -113,6 +113,7 @@ record DefinitionChanges(NodeService service, QueueChecks checks, Deadlines dead
             .withRetries(RetryRules.of(info, before.retries()))
             .withFlow(flow(info, before.flow()))
             .withOptions(OptionFields.of(info, before.options()));
+    QueueChecks.sqsAttempts(before, after);
     checks.definition(after);
     return PushDefinitions.adapted(KeepFields.updated(info, after, before.keeping()));
   }

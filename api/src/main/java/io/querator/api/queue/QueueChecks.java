@@ -201,6 +201,21 @@ public record QueueChecks(NodeService service) {
     }
   }
 
+  /// A queue from the SQS API deletes its dead items although nobody has asked for that, so a limit
+  /// on attempts would delete every failing item. A stored limit may stay.
+  ///
+  /// @param before null for a new queue
+  static void sqsAttempts(@Nullable QueueDefinition before, QueueDefinition after) {
+    if (dropsFailingMessages(after) && (before == null || !dropsFailingMessages(before))) {
+      throw Refusals.invalid(
+          "max attempts is invalid; an SQS queue would delete its failing items, so name a dead_queue or send 0");
+    }
+  }
+
+  private static boolean dropsFailingMessages(QueueDefinition queue) {
+    return queue.isFromSqs() && queue.dropsDead() && queue.maxAttempts() > 0;
+  }
+
   private static void checkPartitions(int count) {
     if (count < Limits.PARTITIONS_MIN) {
       throw required("partitions is invalid; cannot be less than 1", "requested_partitions");

@@ -159,6 +159,16 @@ class DeadItemsTest {
     awaitItems("rescued", 1);
   }
 
+  @Test
+  void anSqsQueueLimitsAttemptsOnlyWithADeadLetterQueue() {
+    ok("queues.create", "jobs", REQUIRED + ",'drop_expired':true,'sqs':{'entries':{'a':'b'}}");
+
+    Answer refusal = post("queues.put", "jobs", ",'max_attempts':1");
+
+    assertThat(refusal.body().toString()).contains("would delete its failing items");
+    ok("queues.put", "jobs", ",'max_attempts':1,'dead_queue':'failed'");
+  }
+
   private void kill(String queue) {
     node.produce(queue, "a");
     retryNext(queue, ",'dead':true");

@@ -100,8 +100,12 @@ public record QueueDefinition(
   /// Whether dead items are deleted. Without this and without a dead-letter queue, they wait for
   /// one. A queue that the SQS API has created deletes them even if it lacks the stored choice.
   public boolean dropsDead() {
-    boolean isSqsQueue = options.dropExpired() && !options.sqs().isEmpty();
-    return deadQueue.isEmpty() && (deadLetters.dropDead() || isSqsQueue);
+    return deadQueue.isEmpty() && (deadLetters.dropDead() || isFromSqs());
+  }
+
+  /// Whether the SQS API has created the queue.
+  public boolean isFromSqs() {
+    return options.dropExpired() && !options.sqs().isEmpty();
   }
 
   /// Returns the settings that apply while this is a dead-letter queue, whose items expire only if

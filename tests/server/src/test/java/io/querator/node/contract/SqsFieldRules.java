@@ -110,6 +110,9 @@ final class SqsFieldRules {
         .refuses(
             "strict_order is invalid; an SQS queue, or another queue with drop_expired, cannot have it",
             "{'strict_order':true,'drop_expired':true}",
-            "{'strict_order':true,'sqs':{'entries':{'DelaySeconds':'5'}}}");
+            "{'strict_order':true,'sqs':{'entries':{'DelaySeconds':'5'}}}")
+        .refuses(
+            "max attempts is invalid; an SQS queue would delete its failing items, so name a dead_queue or send 0",
+            "{'max_attempts':1,'dead_queue':'','strict_order':false,'drop_expired':true,'sqs':{'entries':{'DelaySeconds':'5'}}}");
   }
 }
