@@ -15,13 +15,15 @@ import picocli.CommandLine.Mixin;
     description = {
       "write all items of a queue to stdout, one JSON object per line",
       "%nThe items stay in the queue. The export is not a snapshot, so pause the queue "
-          + "first if it is in use. It leaves out cancelled jobs, and refuses jobs that have checkpoints or belong to a join."
+          + "first if it is in use. It leaves out cancelled jobs, and refuses jobs that have checkpoints or belong to a join, "
+          + "and follow-ups or events that have not reached their queues."
     },
     footer = {"%nExample:", "  querator export emails > emails.ndjson"})
 public final class ExportCommand extends NodeCommand {
   @Mixin private final ItemSelection selection = new ItemSelection();
   @Mixin private final ExportedCheckpoints checkpoints = new ExportedCheckpoints();
   @Mixin private final ExportedJoins joins = new ExportedJoins();
+  @Mixin private final ExportedOutgoing outgoing = new ExportedOutgoing();
 
   public ExportCommand(Shell shell) {
     super(shell);
@@ -35,6 +37,7 @@ public final class ExportCommand extends NodeCommand {
   @Override
   public Integer call() {
     checkpoints.check();
+    selection.checkOutgoing(client(), outgoing);
     Listing<QueueItem> listing =
         new Listing<>(output(), selection.columns(output().format()), ItemJson::of);
     selection.export(client(), listing, checkpoints, joins, output()::note);

@@ -141,6 +141,13 @@ final class ItemSelection {
         (_, unseen) -> page -> page.stream().filter(unseen).toList());
   }
 
+  /// Outgoing items have no state, so an export of one state does not miss them.
+  void checkOutgoing(QueratorClient client, ExportedOutgoing outgoing) {
+    if (state == null) {
+      outgoing.check(client, queue);
+    }
+  }
+
   /// Prints all items, and those of a group in the group's order.
   void export(
       QueratorClient client,

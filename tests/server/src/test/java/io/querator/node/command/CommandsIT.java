@@ -181,6 +181,28 @@ final class CommandsIT {
   }
 
   @Test
+  void refusesToExportWhatHasNotReachedAnotherQueue() {
+    user.ok("queues put stopped");
+    user.ok("queues pause stopped --produce");
+    user.ok("queues put following");
+    user.ok("produce following first");
+    user.ok("work following -n 1 --then stopped -- echo second");
+    user.ok("queues put published --topic");
+    user.ok("subscriptions put published --to stopped");
+    user.ok("produce published event");
+
+    await().until(() -> user.items("published", "id").isEmpty());
+    for (String queue : List.of("following", "published")) {
+      assertThat(user.run("export", queue).with(1).err())
+          .contains("have not reached their queues", "--without-outgoing");
+    }
+    user.ok("queues resume stopped");
+    await().until(() -> user.items("stopped", "id").size() == 2);
+    user.ok("export following");
+    user.ok("export published");
+  }
+
+  @Test
   void refusesAnIntervalWithATimeZone() {
     user.ok("queues put zoned");
     String put = "schedules put zoned daily --paused --every ";

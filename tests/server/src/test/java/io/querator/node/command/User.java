@@ -157,6 +157,6 @@ record User(Map<String, String> environment) {
 
   /// A field of each item of a queue.
   List<String> items(String queue, String field) {
-    return ok("export -o json --without-joins", queue).each(field);
+    return ok("export -o json --without-joins --without-outgoing", queue).each(field);
   }
 }
