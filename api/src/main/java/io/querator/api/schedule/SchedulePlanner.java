@@ -9,6 +9,7 @@ import io.querator.client.message.PlannedChange;
 import io.querator.client.message.Schedule;
 import io.querator.client.message.SchedulesListRequest;
 import io.querator.client.message.SchedulesListResponse;
+import io.querator.client.push.SecretHeaders;
 import io.querator.client.push.Webhook;
 import io.querator.queue.cron.CronRequest;
 import io.querator.storage.catalog.QueueRecord;
@@ -80,7 +81,7 @@ final class SchedulePlanner implements Planner<Schedule> {
     return schedule.getItem().getHeadersOrDefault(header, "").equals(Changes.HIDDEN);
   }
 
-  /// The credentials in `push-url` and `push-header-` headers are never shown. As in the plan of
+  /// The values of [SecretHeaders] are never shown. As in the plan of
   /// `push.put`, `...` can stand for them if nothing changes.
   private static PlannedChange compare(
       @Nullable ScheduleDefinition old, ScheduleDefinition wanted, Schedule request) {
@@ -104,10 +105,7 @@ final class SchedulePlanner implements Planner<Schedule> {
 
   private static Map<String, String> credentials(Schedule schedule) {
     Map<String, String> headers = new HashMap<>(schedule.getItem().getHeadersMap());
-    headers
-        .keySet()
-        .removeIf(
-            name -> !name.startsWith(Webhook.HEADER_PREFIX) && !name.equals(Webhook.URL_HEADER));
+    headers.keySet().removeIf(name -> !SecretHeaders.isSecret(name));
     return headers;
   }
 

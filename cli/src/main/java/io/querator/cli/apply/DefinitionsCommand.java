@@ -25,7 +25,7 @@ import io.querator.client.message.SchedulesListRequest;
 import io.querator.client.message.StringMap;
 import io.querator.client.message.Subscription;
 import io.querator.client.message.SubscriptionsListRequest;
-import io.querator.client.push.Webhook;
+import io.querator.client.push.SecretHeaders;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.HashSet;
@@ -44,7 +44,8 @@ import picocli.CommandLine.Parameters;
     name = "definitions",
     description = {
       "print the current queues and topics in the format of 'querator apply'",
-      "Secrets are left out, or replaced by environment variables."
+      "Push secrets, and headers with names such as 'authorization' or 'token', are left out or replaced by"
+          + " environment variables. The payloads and other headers of schedules are printed in full."
     })
 public final class DefinitionsCommand extends NodeCommand {
   /// The duration fields, whose zero minutes and seconds are left out.
@@ -118,20 +119,21 @@ public final class DefinitionsCommand extends NodeCommand {
     return definition;
   }
 
-  /// The item's headers can hold the credentials of a push endpoint.
   private ObjectNode schedule(Schedule schedule) {
     ObjectNode keys = keys(schedule);
     schedule.getItem().getHeadersMap().keySet().stream()
-        .filter(
-            header -> header.startsWith(Webhook.HEADER_PREFIX) || header.equals(Webhook.URL_HEADER))
+        .filter(SecretHeaders::isSecret)
         .sorted()
-        .forEach(header ->
-            keys.withObject("/item/headers")
-                .put(
-                    header,
-                    variable(
-                        schedule.getQueueName() + "_" + schedule.getName() + "_" + header, "...")));
+        .forEach(header -> keys.withObject("/item/headers").put(header, secret(schedule, header)));
     return keys;
+  }
+
+  private String secret(Schedule schedule, String header) {
+    String name = schedule.getQueueName() + "_" + schedule.getName() + "_" + header;
+    // Previous release: its nodes would store "..." in any other header, so that gets no default.
+    return SecretHeaders.isForPush(header)
+        ? variable(name, "...")
+        : "${" + unusedName("SCHEDULE_" + name) + "}";
   }
 
   /// A replay is left out, because applying it later could copy its items a second time.
@@ -183,12 +185,16 @@ public final class DefinitionsCommand extends NodeCommand {
 
   /// Returns a reference to a variable that no other value in the file uses.
   private String variable(String name, String byDefault) {
-    String base = "PUSH_" + name.replaceAll("\\W", "_").toUpperCase(Locale.ROOT);
+    return "${" + unusedName("PUSH_" + name) + ":-" + byDefault + "}";
+  }
+
+  private String unusedName(String name) {
+    String base = name.replaceAll("\\W", "_").toUpperCase(Locale.ROOT);
     String unique = base;
     for (int number = 2; !variables.add(unique); number++) {
       unique = base + "_" + number;
     }
-    return "${" + unique + ":-" + byDefault + "}";
+    return unique;
   }
 
   private static ObjectNode keys(Message message) {

@@ -207,6 +207,31 @@ final class ApplyIT {
     }
   }
 
+  @Test
+  void hidesTheCredentialsInTheHeadersOfASchedule() {
+    String file =
+        """
+        queues:
+          jobs:
+            schedules:
+              leap:
+                cron: 0 0 29 2 *
+                item: {headers: {authorization: "${TOKEN}", author: ann}}
+        """;
+    try (TestServer node = start()) {
+      User user = admin(node);
+      apply(user.with("TOKEN", "hush1"), file).with(0);
+      assertThat(apply(user.with("TOKEN", "hush2"), file).with(0).out())
+          .contains("item.headers: changed")
+          .doesNotContain("hush");
+
+      String printed = user.ok("definitions").out();
+      assertThat(printed).contains("author: ann").doesNotContain("hush");
+      User withToken = user.with("SCHEDULE_JOBS_LEAP_AUTHORIZATION", "hush2");
+      assertThat(apply(withToken, printed).with(0).out()).startsWith("0 created, 0 updated");
+    }
+  }
+
   /// In each file, `;` is a line break.
   @ParameterizedTest
   @CsvSource(
