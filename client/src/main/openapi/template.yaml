@@ -1174,7 +1174,8 @@ calls:
     description: |
       Without `force`, the call refuses to delete a queue that has items, schedules or kept events, or is another queue's
       dead-letter queue. It never deletes an item that arrives at the same time. With `force`, it deletes the queue with everything
-      in it. Calls that are waiting on the queue get 453.
+      in it. Calls that are waiting on the queue get 453. The queue's dead letters stay, but those that are parts of a join count as
+      failed from then on, even with `require_success`.
     requests:
       a-queue: {"queue_name":"email-queue"}
     errors:
