@@ -13,6 +13,7 @@ import io.querator.api.RequestContext;
 import io.querator.api.field.Selectors;
 import io.querator.client.Call;
 import io.querator.client.Limits;
+import io.querator.client.message.APIKeyCreateRequest;
 import java.util.function.BiFunction;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -41,8 +42,11 @@ public record AccessHandlers(CallHandlers.Builder calls) implements Binder {
         context.access().check(namespace.isEmpty() ? Limits.SYSTEM_NAMESPACE : namespace);
       }
       context.access().about(namespace, name(request));
-      // A key with an empty list would be valid for all queues.
-      Selectors.checkNotEmpty(request, context, "queues");
+      if (request instanceof APIKeyCreateRequest) {
+        // An empty restriction would restrict nothing.
+        Selectors.checkNotEmpty(
+            request, context, "queues", "permissions", "namespace_scope", "expires_in");
+      }
       return Refusals.translated(() -> work.apply(request, who(context)));
     };
   }

@@ -234,8 +234,15 @@ class KeysIT {
       ApiClient api = server.api();
       String[] admin = {"Authorization", "Bearer " + ADMIN};
       assertThat(api.json("/v1/namespaces.create", "{'name':'shop'}", admin).ok()).isTrue();
-      assertThat(api.json("/v1/apikeys.create", "{'permissions':['*'],'queues':[]}", admin).text())
-          .contains("would select everything");
+      for (String empty :
+          List.of(
+              "{'permissions':['*'],'queues':[]}",
+              "{'permissions':['*'],'namespace_scope':''}",
+              "{'permissions':['*'],'expires_in':''}",
+              "{'permissions':[],'user_id':'ann'}")) {
+        assertThat(api.json("/v1/apikeys.create", empty, admin).text())
+            .contains("would select everything");
+      }
       String scoped =
           api.json("/v1/apikeys.create", "{'namespace_scope':'shop','permissions':['*']}", admin)
               .as(APIKeyCreateResponse.getDefaultInstance())
