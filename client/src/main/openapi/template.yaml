@@ -768,6 +768,7 @@ calls:
   /v1/schedules.list:
     tag: schedules
     summary: Lists the schedules of a queue by name.
+    description: Like every listing of items, it shows the payloads and headers in full, including `push-url`.
     requests:
       a-digest: {"queue_name":"email-queue"}
     result: The schedules.

@@ -27,6 +27,7 @@ final class Redaction {
   private static final Pattern TOKEN = Pattern.compile("(?=.*[0-9A-Z]).{16,}");
 
   private final List<String> ofQueue;
+  private final boolean hasOwnUrl;
 
   Redaction(PushTarget target) {
     List<String> values = new ArrayList<>(target.secrets());
@@ -34,6 +35,7 @@ final class Redaction {
     values.addAll(confidentialParts(target.url()));
     target.prefixes().forEach(prefix -> values.addAll(confidentialParts(prefix)));
     ofQueue = List.copyOf(values);
+    hasOwnUrl = !target.url().isEmpty();
   }
 
   /// Returns the texts to hide for a proxy, which may quote its credentials decoded or as they were
@@ -113,7 +115,16 @@ final class Redaction {
       values.add(url.path());
       values.addAll(confidentialParts(url.origin() + url.target()));
     }
-    return hide(toHide(values), answer);
+    String body = withoutPath(destination.url().path(), answer.body());
+    return hide(toHide(values), new WebhookAnswer(answer.status(), body, answer.retryAfter()));
+  }
+
+  /// Hides the path of the queue's own URL, which `queues.info` can hide too, even in a result. A
+  /// longer path that begins with it is a link rather than a quotation.
+  private String withoutPath(String path, String body) {
+    return hasOwnUrl && path.length() >= CHARS_MIN
+        ? body.replaceAll(Pattern.quote(path) + "(?![\\w/%~-])", "/" + MARK)
+        : body;
   }
 
   private static WebhookAnswer hide(List<String> hidden, WebhookAnswer answer) {

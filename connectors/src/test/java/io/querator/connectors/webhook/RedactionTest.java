@@ -50,6 +50,19 @@ class RedactionTest {
 
   @ParameterizedTest
   @CsvSource({
+    "Cannot POST /hooks/sesame?v=2, Cannot POST /[hidden]?v=2",
+    "created /hooks/sesame/17, created /hooks/sesame/17"
+  })
+  void hidesTheQueuesPathInAResult(String body, String expected) {
+    PushUrl url = PushUrl.parse("http://127.0.0.1/hooks/sesame?v=2");
+    Destination destination = new Destination(url, false, List.of(), Map.of());
+
+    assertThat(redaction.of(new WebhookAnswer(200, body, null), destination).body())
+        .isEqualTo(expected);
+  }
+
+  @ParameterizedTest
+  @CsvSource({
     "u:pass@, 407, wrong password 'pass'., wrong password '[hidden]'.",
     "u:p@, 502, got dTpw as u:p or u%3Ap, got [hidden] as [hidden] or [hidden]",
     "key@, 403, unknown: key, unknown: [hidden]",
