@@ -1298,7 +1298,8 @@ calls:
     description: |
       Each item is treated as if its back-off or delay had just ended. It goes to the back of the queue with a new id, and
       keeps its attempts and its error. A retrying item of a group keeps its id and stays first in its group. With `delay` or
-      `enqueue_at`, waiting and delayed items are moved to that time instead.
+      `enqueue_at`, waiting and delayed items are moved to that time instead. Without them, the call also ends a sleep, and a job that
+      waits for a signal continues as if its wait had timed out.
     requests:
       one-item: {"queue_name":"email-queue","partition":0,"ids":["38j2WTwJsQKcKBGiDlBIgMHJnMb"]}
     result: The ids that were skipped.

@@ -30,10 +30,10 @@ import picocli.CommandLine.Parameters;
 @Command(
     name = "retry",
     description = {
-      "run retrying or delayed items now",
+      "run retrying, delayed or sleeping items now",
       "%nThe items stop waiting and join the back of the queue. A retrying item that has a"
           + " group stays first in that group. All items keep their attempts. Use redrive for"
-          + " dead-lettered items. A job that waits for its parts is left alone."
+          + " dead-lettered items. A job that waits for its parts or for a signal is left alone."
     },
     footer = {
       "%nExamples:",
@@ -79,6 +79,7 @@ public final class RetryCommand extends NodeCommand {
       throw new UsageException("give either the ids of items, or --all, --error or --cause");
     }
     Set<String> namedJoins = new HashSet<>();
+    Set<String> awaitingSignals = new HashSet<>();
     if (!named) {
       selectRetrying();
     } else {
@@ -86,6 +87,9 @@ public final class RetryCommand extends NodeCommand {
       for (QueueItem found : lookup.require(alias.resolveAll(ids, lookup))) {
         if (found.getState().equals("split")) {
           namedJoins.add(found.getItem().getId());
+        } else if (found.getItem().getStatus().equals("waiting_for_signal")) {
+          // The job would continue as if its wait had timed out.
+          awaitingSignals.add(found.getItem().getId());
         } else {
           select(found.getPartition(), found.getItem().getId());
         }
@@ -98,17 +102,18 @@ public final class RetryCommand extends NodeCommand {
     }
     run();
     int ran = selected.values().stream().mapToInt(Set::size).sum() - skipped;
-    skipped += namedJoins.size();
+    int ready = skipped - joins;
+    skipped += namedJoins.size() + awaitingSignals.size();
     joins += namedJoins.size();
     output()
         .report(
             "returned " + Words.count(ran, "item") + " to " + queue,
             Json.object().put("queue_name", queue).put("returned", ran).put("skipped", skipped));
-    if (skipped > joins) {
+    if (ready > 0) {
       output()
           .note(
               "skipped "
-                  + Words.count(skipped - joins, "item")
+                  + Words.count(ready, "item")
                   + " that had no back-off or delay left");
     }
     if (joins > 0) {
@@ -117,6 +122,13 @@ public final class RetryCommand extends NodeCommand {
               "skipped "
                   + Words.count(joins, "job")
                   + " waiting for parts; querator parts lists the open ones");
+    }
+    if (!awaitingSignals.isEmpty()) {
+      output()
+          .note(
+              "skipped "
+                  + Words.count(awaitingSignals.size(), "job")
+                  + " waiting for a signal; querator signal sends one");
     }
     return skipped > 0 && named ? ExitStatus.PARTLY : ExitStatus.OK;
   }

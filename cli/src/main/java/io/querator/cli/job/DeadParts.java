@@ -54,7 +54,7 @@ final class DeadParts {
             joins.push(new JobPages(join.client(), part.getQueueName(), part.getOrigin()));
         case "missing" ->
             warnings.add(
-                "parts of %s no longer exist; querator retry continues that item without them"
+                "parts of %s no longer exist; cancel that item, or continue it with storage/items.run and \"protect_joins\": false"
                     .formatted(join.id()));
         case "unknown" -> warnings.add("some parts were not found in time; run the command again");
         default -> {}

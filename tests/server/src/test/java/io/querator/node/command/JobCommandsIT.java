@@ -329,6 +329,18 @@ final class JobCommandsIT {
   }
 
   @Test
+  void retryLeavesAJobThatWaitsForASignalAlone() {
+    String id = job("approving");
+    program("approving");
+    api("queue.split", "approving", "'id': '" + id + "', 'until': ['go']");
+
+    assertThat(user.run("retry approving --alias job").with(3).err())
+        .contains("skipped 1 job waiting for a signal");
+    assertThat(user.ok("items approving -o json").each("status"))
+        .containsExactly("waiting_for_signal");
+  }
+
+  @Test
   void retryLeavesAJobThatWaitsForItsPartsAlone() {
     String id = job("joining");
     user.ok("queues put joined");
