@@ -1437,6 +1437,7 @@ paths:
       tags: [schedules]
       operationId: schedulesList
       summary: Lists the schedules of a queue by name.
+      description: Like every listing of items, it shows the payloads and headers in full, including `push-url`.
       x-body-max-bytes: 256000
       x-body-max-text: 250.0KiB
       parameters:
@@ -2363,7 +2364,8 @@ paths:
       description: |
         Without `force`, the call refuses to delete a queue that has items, schedules or kept events, or is another queue's
         dead-letter queue. It never deletes an item that arrives at the same time. With `force`, it deletes the queue with everything
-        in it. Calls that are waiting on the queue get 453.
+        in it. Calls that are waiting on the queue get 453. The queue's dead letters stay, but those that are parts of a join count as
+        failed from then on, even with `require_success`.
       x-body-max-bytes: 256000
       x-body-max-text: 250.0KiB
       parameters:
@@ -2626,7 +2628,8 @@ paths:
       description: |
         Each item is treated as if its back-off or delay had just ended. It goes to the back of the queue with a new id, and
         keeps its attempts and its error. A retrying item of a group keeps its id and stays first in its group. With `delay` or
-        `enqueue_at`, waiting and delayed items are moved to that time instead.
+        `enqueue_at`, waiting and delayed items are moved to that time instead. Without them, the call also ends a sleep, and a job that
+        waits for a signal continues as if its wait had timed out.
       x-body-max-bytes: 256000
       x-body-max-text: 250.0KiB
       parameters:
@@ -4332,6 +4335,7 @@ components:
       - 400 sqs is invalid; cannot contain a NUL character
       - 400 sqs is invalid; cannot be greater than '65536' bytes
       - 400 strict_order is invalid; an SQS queue, or another queue with drop_expired, cannot have it
+      - 400 max attempts is invalid; an SQS queue would delete its failing items, so name a dead_queue or send 0
     failureHandlers:
       - 400 failure_handlers is invalid; each entry needs the kind of the jobs that it handles
       - 400 failure_handlers is invalid; the kind '<kind>' may occur only once
@@ -4642,7 +4646,7 @@ components:
           x-protobuf-number: 121
           x-protobuf-type: string
         group:
-          description: 'Items with the same tenant and group are processed in order, one after the other (SQS: message group).'
+          description: 'Items with the same tenant and group are processed in order, one after the other (SQS: message group). An item with a higher `priority` goes before the group''s other waiting items, unless the queue has `strict_order`.'
           type: string
           maxLength: 500
           x-protobuf-name: group
@@ -7644,7 +7648,7 @@ components:
           x-protobuf-number: 6
           x-protobuf-type: string
         expire_timeout:
-          description: The retention period. An item that has waited this long moves to the dead-letter queue. Expiry does not end a lease or remove a scheduled item. An item that becomes available after its expiry time can wait for the same period again. A dead-letter queue deletes its expired items. There, 30d counts as 100 years unless you set it with `queues.put` or `queues.update`.
+          description: The retention period. An item that has waited this long moves to the dead-letter queue. Expiry does not end a lease or remove a scheduled item. An item that becomes available after its expiry time can wait for the same period again. In a dead-letter queue, this is how long dead letters stay before they are deleted, and 30d counts as 100 years unless you set it with `queues.put` or `queues.update`.
           type: string
           format: go-duration
           x-max-bytes: 15
@@ -7743,7 +7747,7 @@ components:
           x-protobuf-number: 170
           x-protobuf-type: querator.Push
         drop_expired:
-          description: If true, expired items are deleted instead of being dead-lettered. If it is absent in an update, it stays unchanged.
+          description: If true, expired items are deleted instead of being dead-lettered. If it is absent in an update, it stays unchanged. A queue from the SQS API has this setting, and an empty `dead_queue` unless it has a redrive policy.
           type: boolean
           x-protobuf-name: dropExpired
           x-protobuf-number: 260
@@ -9854,7 +9858,7 @@ components:
           x-protobuf-number: 2
           x-protobuf-type: string
         namespace_scope:
-          description: Restricts the key to one namespace. Empty means all namespaces.
+          description: Restricts the key to one namespace. Defaults to all namespaces.
           type: string
           x-protobuf-name: namespaceScope
           x-protobuf-number: 3
@@ -10693,7 +10697,7 @@ components:
           x-protobuf-number: 7
           x-protobuf-type: string
         require_success:
-          description: A part that is dead-lettered does not count as ended, so the item keeps waiting until that part is redriven.
+          description: A part that is dead-lettered does not count as ended, so the item keeps waiting until that part is redriven. The part does fail if its own queue is deleted meanwhile.
           type: boolean
           x-protobuf-name: requireSuccess
           x-protobuf-number: 300
