@@ -31,6 +31,7 @@ import io.querator.storage.Micros;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 
 /// Handles `queue.next`, which completes or retries items and leases the next ones.
 ///
@@ -169,6 +170,18 @@ final class NextHandler implements CallHandler<QueueNextRequest, QueueLeaseRespo
         until, deadline, () -> queues.service().stats().supply(queue).deliverable());
   }
 
+  /// The completion would win, and so delete an item that has failed.
+  private static void checkOneOutcomeEach(List<ItemId> completed, List<ItemId> failed) {
+    Set<ItemId> done = failed.isEmpty() ? Set.of() : Set.copyOf(completed);
+    for (ItemId id : failed) {
+      if (done.contains(id)) {
+        throw Refusals.invalid(
+            "failed is invalid; '%s' is also in ids or done, which must list only the items to complete"
+                .formatted(id));
+      }
+    }
+  }
+
   /// Completes and retries the request's items, and leases the partition's next items in the same
   /// turn. Does not wait for new items.
   private QueueLeaseResponse inOneTurn(QueueNextRequest request, RequestContext context) {
@@ -181,15 +194,13 @@ final class NextHandler implements CallHandler<QueueNextRequest, QueueLeaseRespo
         refusedIds.parse(ids, FollowUps.ids(request.getIdsList(), request.getDoneList()));
     List<ItemId> failed = refusedIds.parse(ids, RetryItems.ids(request.getFailedList()));
     List<RetryItem> retried = retries.of(request.getFailedList(), failed);
+    var completions = followUps.completions(queue, request.getDoneList(), completed, context);
+    checkOneOutcomeEach(completed, failed);
     Waiter waiter = context.waiter(request.getClientId(), request.getBatchSize(), null);
     boolean waits = !RequestTimeout.parse(request.getRequestTimeout()).isZero();
     return switch (queue.next(
         slot,
-        new Next(
-            completed,
-            retried,
-            waiter,
-            followUps.completions(queue, request.getDoneList(), completed, context)),
+        new Next(completed, retried, waiter, completions),
         waits,
         deadline)) {
       case NextResult.Refused(var lease) -> throw LeaseHandler.refusal(lease);

@@ -169,6 +169,22 @@ class DeadItemsTest {
     ok("queues.put", "jobs", ",'max_attempts':1,'dead_queue':'failed'");
   }
 
+  @Test
+  void aCallCannotCompleteAnItemThatItReportsAsFailed() {
+    ok("queues.put", "jobs", "");
+    node.produce("jobs", "a");
+    String id = node.lease("jobs", 1, "10s").body().at("/items/0/id").asText();
+    String failed = ",'client_id':'w','batch_size':1,'failed':[{'id':'" + id + "','dead':true}]";
+
+    for (String completed : List.of(",'ids':['%s']", ",'done':[{'id':'%s'}]")) {
+      assertThat(post("queue.next", "jobs", failed + completed.formatted(id)).body().toString())
+          .contains("is also in ids or done");
+    }
+
+    ok("queue.next", "jobs", failed);
+    awaitItems("jobs-dead", 1);
+  }
+
   private void kill(String queue) {
     node.produce(queue, "a");
     retryNext(queue, ",'dead':true");
