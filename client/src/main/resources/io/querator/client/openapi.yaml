@@ -4653,7 +4653,7 @@ components:
           x-protobuf-number: 122
           x-protobuf-type: string
         unique:
-          description: Deduplicates. The item is not added while a duplicate is `waiting`, is not yet `done`, or was added within a duration such as `10m` (1ms to 24h). With `off`, it is always added. Requires `unique_key` or `group`.
+          description: Deduplicates. The item is not added while a duplicate is `waiting`, is not yet `done`, or was added within a duration such as `10m` (1ms to 24h), even if that one has been cancelled since. With `off`, it is always added. Requires `unique_key` or `group`.
           type: string
           x-protobuf-name: unique
           x-protobuf-number: 123
@@ -5478,7 +5478,7 @@ components:
           x-protobuf-number: 6
           x-protobuf-type: string
         failed:
-          description: The items to retry.
+          description: The items to retry. The call is refused if one of them is also in `ids` or `done`.
           type: array
           items: {$ref: '#/components/schemas/QueueRetryItem'}
           maxItems: 1000
@@ -7786,7 +7786,7 @@ components:
           x-protobuf-number: 600
           x-protobuf-type: google.protobuf.Timestamp
         strict_order:
-          description: If true, an item that has a group never dies, and no later item of its group overtakes it. It does not expire. After a rejection or its last attempt, it is tried again every `retry_delay_max`, or every minute if that is sooner. A lease gets one item of each group. If the field is absent in an update, the setting stays unchanged.
+          description: If true, an item that has a group never dies, and no later item of its group overtakes it. It does not expire. After a rejection or its last attempt, it is tried again every `retry_delay_max`, or every minute if that is sooner. A delayed or rescheduled item joins its group only when it is due, so later items can go before it. A lease gets one item of each group. If the field is absent in an update, the setting stays unchanged.
           type: boolean
           x-protobuf-name: strictOrder
           x-protobuf-number: 700

@@ -32,7 +32,8 @@ public final class JobMessages {
       return item.phase() == JobPhase.DEAD_LETTERING;
     }
     String reason = requireNonNull(item.item().extra().chain().ending()).reason();
-    boolean isDropped = reason.equals("expired") && queue.settings().dropsExpired(item.item().head());
+    boolean isDropped =
+        reason.equals("expired") && queue.settings().dropsExpired(item.item().head());
     // A kept record has no payload if the item went to the dead-letter queue.
     return !isDropped && item.item().content().payload().length == 0;
   }

@@ -81,8 +81,8 @@ final class SchedulePlanner implements Planner<Schedule> {
     return schedule.getItem().getHeadersOrDefault(header, "").equals(Changes.HIDDEN);
   }
 
-  /// The values of [SecretHeaders] are never shown. As in the plan of
-  /// `push.put`, `...` can stand for them if nothing changes.
+  /// The values of [SecretHeaders] are never shown. As in the plan of `push.put`, `...` can stand
+  /// for them if nothing changes.
   private static PlannedChange compare(
       @Nullable ScheduleDefinition old, ScheduleDefinition wanted, Schedule request) {
     Schedule after = message(wanted);

@@ -199,10 +199,7 @@ final class NextHandler implements CallHandler<QueueNextRequest, QueueLeaseRespo
     Waiter waiter = context.waiter(request.getClientId(), request.getBatchSize(), null);
     boolean waits = !RequestTimeout.parse(request.getRequestTimeout()).isZero();
     return switch (queue.next(
-        slot,
-        new Next(completed, retried, waiter, completions),
-        waits,
-        deadline)) {
+        slot, new Next(completed, retried, waiter, completions), waits, deadline)) {
       case NextResult.Refused(var lease) -> throw LeaseHandler.refusal(lease);
       case NextResult.Executed(var outcome, var lease) -> {
         if (lease instanceof LeaseAnswer.Leased leased) {

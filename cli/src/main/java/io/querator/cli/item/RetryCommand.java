@@ -111,10 +111,7 @@ public final class RetryCommand extends NodeCommand {
             Json.object().put("queue_name", queue).put("returned", ran).put("skipped", skipped));
     if (ready > 0) {
       output()
-          .note(
-              "skipped "
-                  + Words.count(ready, "item")
-                  + " that had no back-off or delay left");
+          .note("skipped " + Words.count(ready, "item") + " that had no back-off or delay left");
     }
     if (joins > 0) {
       output()
