@@ -118,6 +118,10 @@ public record Options(
       throw new UsageException(
           "--single-attempts and --deletions cannot be combined with --upgrade-from");
     }
+    // Previous release: the replay's `accept_reordering` is refused while one of its nodes runs.
+    if (jars.isMixed() && route.topic()) {
+      throw new UsageException("--topic cannot be combined with --upgrade-from");
+    }
     for (FaultKind kind : faults) {
       if (kind.needsReplicas() && !(storage instanceof Storage.Replicated)) {
         throw new UsageException(kind.text() + " needs --replicated");

@@ -266,6 +266,7 @@ class OptionsTest {
         "--faults hang-service --namespaces",
         "--single-attempts 7 --upgrade-from /old.jar",
         "--deletions 7 --upgrade-from /old.jar",
+        "--orders 7 --topic --upgrade-from /old.jar",
         "--what"
       })
   void refuseWhatTheyDoNotKnow(String text) {
