@@ -47,8 +47,8 @@ public record Operator(QueratorClient client, History history, LongSupplier cloc
     repartition(QueueInfo.newBuilder().setQueueName(queue).build(), random);
   }
 
-  /// Like the method above, but sends the whole definition. An update without `dead_queue` would
-  /// remove the dead-letter queue.
+  /// Previous release: its nodes remove the dead-letter queue in an update without `dead_queue`, so
+  /// this method sends the whole definition.
   public void repartition(QueueInfo queue, RandomGenerator random) {
     QueueInfo update =
         queue.toBuilder().setRequestedPartitions(random.nextInt(1, PARTITIONS_MAX + 1)).build();
