@@ -9,29 +9,18 @@ import io.querator.queue.Outcome;
 import io.querator.queue.Outcome.NotExecuted;
 import io.querator.queue.Outcome.Reason;
 import io.querator.queue.Outcome.Unknown;
-import java.util.Map;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/// Nodes of version 0.1.0 give no codes, and know refusals by their texts, which therefore stay.
+/// The texts of the refusals that clients can meet at any time.
 class RefusalsTest {
   private static final String NOT_FINISHED =
       "request timeout; the request was not finished in time, try again";
   private static final String MOVED =
       "partition not found; partition '4' may have moved, retry again";
-
-  private static ReplyException ofAnEarlierNode(String message, String outcome) {
-    return new ReplyException(ReplyCode.RETRY_REQUEST, message, Map.of("outcome", outcome));
-  }
-
-  @ParameterizedTest
-  @MethodSource("refusals")
-  void areUnderstoodWithoutACode(String message, String outcome, Outcome<Boolean> meant) {
-    assertThat(Refusals.<Boolean>outcome(ofAnEarlierNode(message, outcome))).isEqualTo(meant);
-  }
 
   @ParameterizedTest
   @MethodSource("refusals")
@@ -43,6 +32,7 @@ class RefusalsTest {
               assertThat(refusal.code()).isEqualTo(ReplyCode.RETRY_REQUEST);
               assertThat(refusal.text()).isEqualTo(message);
               assertThat(refusal.details()).containsEntry("outcome", outcome);
+              assertThat(Refusals.<Boolean>outcome(refusal)).isEqualTo(meant);
             });
   }
 
@@ -63,12 +53,10 @@ class RefusalsTest {
   }
 
   @Test
-  void ofNodesThatComeAndGoAreKnownByTheirTexts() {
+  void ofNodesThatComeAndGoHaveTextsAndCodes() {
     assertThat(Refusals.starting().text()).isEqualTo("service is starting; try again later");
     assertThat(Refusals.left().text()).isEqualTo("service is shutting down");
-    assertThat(ofAnEarlierNode("service is starting; try again later", "not-executed").why())
-        .contains(RefusalCode.STARTING);
-    assertThat(ofAnEarlierNode("service is shutting down", "not-executed").why())
-        .contains(RefusalCode.STOPPING);
+    assertThat(Refusals.starting().why()).contains(RefusalCode.STARTING);
+    assertThat(Refusals.shutdown().why()).contains(RefusalCode.STOPPING);
   }
 }

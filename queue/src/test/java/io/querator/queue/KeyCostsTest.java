@@ -257,7 +257,7 @@ final class KeyCostsTest {
                 case "commit" ->
                     ((List<?>) arguments[0])
                         .forEach(batch -> written.addAll(((Batch) batch).keys()));
-                case "limits", "server", "pruneKeys", "hashCode", "equals" -> {}
+                case "limits", "server", "setupRisks", "pruneKeys", "hashCode", "equals" -> {}
                 default -> reads.add(method.getName());
               }
               return method.invoke(store, arguments);

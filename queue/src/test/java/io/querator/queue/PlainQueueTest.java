@@ -120,6 +120,7 @@ final class PlainQueueTest {
                 case "commit" -> ((List<?>) arguments[0]).forEach(batch -> record((Batch) batch));
                 case "limits",
                     "server",
+                    "setupRisks",
                     "snapshot",
                     "hashCode",
                     "equals" -> {} // these ask no database

@@ -535,15 +535,25 @@ class RaftGroupIT {
                 .withCommitIndex(1_000)
                 .build());
 
-    AppendResponse answer =
-        RAFT.decode(
-            group(alone)
-                .answer(next, "raft/ownership-append", heartbeat)
-                .get(PATIENCE.toSeconds(), TimeUnit.SECONDS));
+    AppendResponse answer = RAFT.decode(send(next, alone, "raft/ownership-append", heartbeat));
 
     assertThat(answer.succeeded()).isTrue();
     cutOff.clear();
     awaitAgreementOn(2);
+  }
+
+  /// Delivers a message with the receiver's own mark, which the answer to a stranger reveals.
+  private byte[] send(NodeId from, NodeId to, String subject, byte[] message) throws Exception {
+    GroupMark own =
+        exchange(from, to, subject, new GroupMark(0, GroupMark.NO_LOG, false).appendTo(message))
+            .mark();
+    return exchange(from, to, subject, own.appendTo(message)).message();
+  }
+
+  private GroupMark.Marked exchange(NodeId from, NodeId to, String subject, byte[] marked)
+      throws Exception {
+    return GroupMark.split(
+        group(to).answer(from, subject, marked).get(PATIENCE.toSeconds(), TimeUnit.SECONDS));
   }
 
   /// Otherwise the old leader would send entries in the new leader's term, and the followers would
@@ -556,9 +566,7 @@ class RaftGroupIT {
     byte[] configuration =
         RAFT.encode(new ConfigureRequest(UNELECTED, next.value(), 0, 1, new ArrayList<>()));
 
-    group(deposed)
-        .answer(next, "raft/ownership-configure", configuration)
-        .get(PATIENCE.toSeconds(), TimeUnit.SECONDS);
+    send(next, deposed, "raft/ownership-configure", configuration);
     change(definition(1));
 
     awaitAgreementOn(1);

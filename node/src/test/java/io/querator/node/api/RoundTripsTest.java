@@ -25,7 +25,8 @@ import org.junit.jupiter.api.Test;
 
 /// Counts the reads and commits that a request waits for. Each is a round trip to the database.
 class RoundTripsTest {
-  private static final Set<String> LOCAL = Set.of("limits", "server", "hashCode", "equals");
+  private static final Set<String> LOCAL =
+      Set.of("limits", "server", "setupRisks", "hashCode", "equals");
   private static final int REQUESTS = 21;
 
   private final List<String> calls = new CopyOnWriteArrayList<>();

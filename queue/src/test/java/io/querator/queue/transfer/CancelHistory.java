@@ -406,7 +406,8 @@ final class CancelHistory {
       cluster.clock.advance(Duration.ofSeconds(1));
     }
     remains().forEach(what -> ledger.problems.add("waits for ever: " + what));
-    cluster.clock.advance(LONG.plusDays(1));
+    // A key outlasts the dead letters, and the sweep extends it by up to that time again.
+    cluster.clock.advance(LONG.multipliedBy(2).plusDays(1));
     cluster.stepAll(senders());
     if (senders().stream().flatMap(one -> one.keys().stream()).anyMatch(CancelledJobRecord::is)) {
       ledger.problems.add("the key of a cancelled job has not expired");

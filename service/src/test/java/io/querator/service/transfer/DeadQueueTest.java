@@ -4,7 +4,6 @@ import static io.querator.service.TestService.payload;
 import static io.querator.service.TestService.with;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.querator.cluster.Release;
 import io.querator.queue.Command;
 import io.querator.queue.LeaseCommand.Retry;
 import io.querator.queue.LeaseCommand.RetryItem;
@@ -19,19 +18,9 @@ import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.params.ParameterizedClass;
-import org.junit.jupiter.params.provider.EnumSource;
 
-@ParameterizedClass
-@EnumSource(
-    names = {"V0_2", "V0_3"},
-    value = Release.class)
 class DeadQueueTest {
-  private final TestService service;
-
-  DeadQueueTest(Release release) {
-    service = new TestService(release).started();
-  }
+  private final TestService service = new TestService().started();
 
   @BeforeEach
   void makeQueues() {
