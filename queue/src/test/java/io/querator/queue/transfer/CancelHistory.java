@@ -85,7 +85,7 @@ final class CancelHistory {
     Duration expire = random.nextBoolean() ? LONG : Duration.ofSeconds(12);
     create(DEAD, LONG, KeepRule.NONE);
     // A copy has the name of its original, so it must not expire while the history runs.
-    create(COPIES, LONG.multipliedBy(2), KeepRule.NONE);
+    create(COPIES, LONG.multipliedBy(3), KeepRule.NONE);
     create(PLAIN, expire, KeepRule.NONE);
     List<Subscription> subscriptions =
         List.of(
