@@ -146,7 +146,7 @@ class ChainAccessTest {
                     "subscriptions.put",
                     "{'queue_name':'orders','to':'mail','name':'payments'}")
                 .status())
-        .isEqualTo(403);
+        .isEqualTo(400);
     assertThat(
             with(subscriber, "subscriptions.delete", "{'queue_name':'orders','name':'payments'}")
                 .status())

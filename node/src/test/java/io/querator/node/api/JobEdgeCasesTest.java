@@ -155,7 +155,7 @@ class JobEdgeCasesTest {
     String plain = produce("jobs", own);
     String behind = produce("jobs", own + ",'group':'g'");
 
-    call("queue.clear", "jobs", own + ",'" + flag + "':true");
+    call("queue.clear", "jobs", (tenant == null ? "" : own + ",") + "'" + flag + "':true");
 
     assertThat(Stream.of(alone, grouped, plain, behind).map(id -> phase("jobs", id)))
         .containsExactly(jobs, jobs, others, others);
