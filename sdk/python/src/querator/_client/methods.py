@@ -464,14 +464,19 @@ class ClientMethods:
         kinds: Sequence[str] = (),
         since: datetime | None = None,
         until: datetime | None = None,
+        accept_reordering: bool = False,
     ) -> None:
         """Copies the items that a topic, or a queue with `keep`, completes. Call it at every start.
 
         - `name`: default: `to`.
         - `kinds`: only items of these kinds, where `*` matches any text.
         - `since`, `until`: only items completed in this period. A `since` in the past replays kept items.
+        - `accept_reordering`: allows a replay across a change of the number of partitions.
         """
-        self.call("subscriptions.put", write_subscription(queue, to, name, kinds, since=since, until=until))
+        fields = write_subscription(queue, to, name, kinds, since=since, until=until)
+        if accept_reordering:
+            fields["accept_reordering"] = True
+        self.call("subscriptions.put", fields)
 
     def list_subscriptions(self, queue: str) -> list[Subscription]:
         """All subscriptions of a queue, by name."""
