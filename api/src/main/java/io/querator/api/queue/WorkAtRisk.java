@@ -85,7 +85,6 @@ record WorkAtRisk(NodeService service) {
       }
     }
     if (stats.chains().behindMicros() > 0
-        || stats.chains().outgoing() > 0
         || (queue.settings().keeping().topic() && stats.waiting() > 0)) {
       throw Refusals.invalid(
           "partitions is invalid; a subscription of '%s' is behind, and could get a group's items out of order: pause the producers, and repeat the change when it has caught up"

@@ -155,14 +155,14 @@ public final class Subscriptions {
     }
   }
 
-  /// Returns how far the slowest subscription is behind, which is at least 1 if any item is
-  /// uncopied.
+  /// Returns how far the slowest subscription is behind, which is at least 1 until all copies have
+  /// arrived.
   ///
   /// @param now by the database's clock
   long behindMicros(long now, long lastKept) {
     long behind = 0;
     for (Cursor cursor : cursors.values()) {
-      if (!cursor.ended && cursor.after < lastKept) {
+      if (cursor.pending != 0 || (!cursor.ended && cursor.after < lastKept)) {
         behind =
             Math.max(behind, cursor.behindSince == 0 ? 1 : Math.max(1, now - cursor.behindSince));
       }
