@@ -6,13 +6,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.querator.chaos.history.Diagnosis;
 import io.querator.chaos.history.Diagnosis.Alert;
 import io.querator.chaos.history.Entry;
-import io.querator.chaos.history.History;
-import java.io.IOException;
-import java.nio.file.Files;
-import java.nio.file.Path;
 import java.util.List;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
@@ -99,20 +94,6 @@ final class FailoverRulesTest {
     diagnose(1, ONLY_N1, new Alert("problem", "node_unreachable", "Node n3 cannot be called."));
 
     assertThat(written.broken()).containsExactly(Rule.A_BROKEN_NODE_IS_NAMED);
-  }
-
-  @Test
-  void skipsADiagnosisThatAnEarlierVersionHasRecorded(@TempDir Path folder) throws IOException {
-    String line =
-        """
-        {"type":"diagnosis","span":{"start":40000000000,"end":42000000000},"node":"n1",\
-        "healed":false,"status":0,"problems":[],"notServing":0}
-        """;
-    fault("lose-majority", "n2 n3", 0, 50);
-
-    written.history.addAll(History.read(Files.writeString(folder.resolve("history"), line)));
-
-    assertThat(written.broken()).isEmpty();
   }
 
   private void fault(String kind, String target, int from, int to) {

@@ -70,6 +70,10 @@ final class ExampleRequestIT {
     }
   }
 
+  private static String withoutIds(String response) {
+    return response.replaceAll("\\b\\p{Alnum}{27}\\b", "…");
+  }
+
   private void assertProduces(String command, String file, String program)
       throws IOException, InterruptedException {
     Files.writeString(directory.resolve(file), program);
@@ -79,7 +83,7 @@ final class ExampleRequestIT {
         TestShell.type(
             directory, "%s %s '%s' '%s' '%s'".formatted(command, file, uri, contentType, body));
 
-    assertThat(output).isEqualToIgnoringNewLines(printed);
+    assertThat(withoutIds(output)).isEqualToIgnoringNewLines(printed);
     assertThat(queue.total()).isEqualTo(before + 1);
   }
 
@@ -87,7 +91,7 @@ final class ExampleRequestIT {
   void worksFromJava() throws IOException, InterruptedException {
     int before = queue.total();
 
-    assertThat(post(contentType, body.getBytes(UTF_8)).body()).isEqualTo(printed);
+    assertThat(withoutIds(post(contentType, body.getBytes(UTF_8)).body())).isEqualTo(printed);
     assertThat(queue.total()).isEqualTo(before + 1);
   }
 
@@ -133,10 +137,11 @@ final class ExampleRequestIT {
   @Test
   void needsNoTimeoutInProtobuf() throws IOException, InterruptedException {
     byte[] request = queue.produceRequest("a").clearRequestTimeout().build().toByteArray();
+    int before = queue.total();
 
     HttpResponse<String> answer = post("application/protobuf", request);
 
     assertThat(answer.statusCode()).isEqualTo(200);
-    assertThat(queue.total()).isOne();
+    assertThat(queue.total()).isEqualTo(before + 1);
   }
 }

@@ -45,7 +45,8 @@ public final class StoredPauses {
 
     api.ok(Call.QUEUE_RESUME, QueueResumeRequest.newBuilder().setQueueName(queue.name()));
     assertThat(TestQueue.payloads(queue.lease(10))).containsExactly("plain");
-    tenants.update(info -> info.setFlow(QueueFlow.getDefaultInstance()));
+    QueueTenant.Builder resumed = QueueTenant.newBuilder().setName(PAUSED).setPaused(false);
+    tenants.update(info -> info.setFlow(QueueFlow.newBuilder().addTenants(resumed)));
     assertThat(TestQueue.payloads(tenants.lease(10))).containsExactly(PAUSED);
   }
 }

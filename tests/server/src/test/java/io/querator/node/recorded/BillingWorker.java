@@ -44,10 +44,25 @@ final class BillingWorker {
 
   private void run(URI node) {
     try (QueratorClient client = QueratorClient.to(node);
-        Worker worker =
-            Worker.builder(client, QUEUE).handle(String.class, this::bill).maxItems(2).build()) {
+        Worker worker = builder(client).handle(String.class, this::bill).maxItems(2).build()) {
       worker.start();
       await().atMost(Duration.ofMinutes(1)).until(() -> !worker.isRunning());
+    }
+  }
+
+  /// Previous release: its client has today's behaviour only with an option that is gone.
+  private Worker.Builder builder(QueratorClient client) {
+    Worker.Builder builder = Worker.builder(client, QUEUE);
+    if (!sdk.equals(RELEASED)) {
+      return builder;
+    }
+    try {
+      Class<?> strictness = Class.forName("io.querator.client.work.Strictness");
+      Object latest = strictness.getField("V0_6").get(null);
+      return (Worker.Builder)
+          Worker.Builder.class.getMethod("strict", strictness).invoke(builder, latest);
+    } catch (ReflectiveOperationException e) {
+      throw new IllegalStateException("the released client has no option strict", e);
     }
   }
 

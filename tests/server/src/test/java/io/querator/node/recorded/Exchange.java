@@ -97,6 +97,17 @@ record Exchange(String path, JsonNode request, JsonNode answer) {
     return new Exchange(path, request, rest);
   }
 
+  /// Leaves out the empty `dead_queue` with which a stored FIFO queue shows that it deletes its
+  /// dead items, as SQS does. No other queue may show one.
+  Exchange withoutEmptyDeadQueueOfSqs() {
+    JsonNode rest = answer.deepCopy();
+    rest.findParents("dead_queue").stream()
+        .filter(queue -> queue.path("queue_name").asText().endsWith(".fifo"))
+        .filter(queue -> queue.get("dead_queue").asText().isEmpty())
+        .forEach(queue -> ((ObjectNode) queue).remove("dead_queue"));
+    return new Exchange(path, request, rest);
+  }
+
   /// On one line.
   @Override
   public String toString() {

@@ -163,7 +163,7 @@ final class RecordedDatabasesIT {
   /// the paused tenant's item in [FeatureQueues] moves, because paused time does not count.
   private static void assertSame(Exchange now, Exchange then, Duration clockOffset) {
     List<Instant> deadlines = then.leaseDeadlines(clockOffset);
-    assertThat(now.withoutLeaseDeadlines().withoutExpiryOf("paused"))
+    assertThat(now.withoutLeaseDeadlines().withoutExpiryOf("paused").withoutEmptyDeadQueueOfSqs())
         .isEqualTo(then.withoutLeaseDeadlines().withoutExpiryOf("paused"));
     assertThat(now.leaseDeadlines(Duration.ZERO))
         .hasSameSizeAs(deadlines)

@@ -128,9 +128,7 @@ public class FailingWorkIT {
                 .api()
                 .json(Call.QUEUE_STATS.path(), "{'queue_name':'" + queue.name() + "'}")
                 .text())
-        .as("without the opt-in")
-        .contains("\"scheduled\":121")
-        .doesNotContain("retrying");
+        .contains("\"scheduled\":121", "\"retrying\":120");
     await()
         .atMost(PATIENCE)
         .untilAsserted(() -> {

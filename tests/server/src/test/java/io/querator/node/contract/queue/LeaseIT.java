@@ -125,7 +125,6 @@ class LeaseIT {
             .setReference("ref\n\"")
             .setEncoding("enc\u0001😀")
             .setBytes(ByteString.copyFrom(payload))
-            .setUtf8("not this")
             .build());
     queue.produce(QueueProduceItem.newBuilder().setUtf8("é😀").build());
     queue.produce(QueueProduceItem.getDefaultInstance());

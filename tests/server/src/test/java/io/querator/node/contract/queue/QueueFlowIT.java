@@ -38,7 +38,7 @@ class QueueFlowIT {
   }
 
   @Test
-  void returnsTheFlowSettingsUntilAnUpdateReplacesThem() {
+  void returnsTheFlowSettingsUntilAnUpdateReplacesAllButThePauses() {
     QueueFlow first =
         QueueFlow.newBuilder()
             .setMaxLeased(7)
@@ -56,7 +56,9 @@ class QueueFlowIT {
     queue.update(info -> info.setFlow(second));
     queue.produce("a", "b", "c");
 
-    assertThat(flowOf(queue)).isEqualTo(second);
+    assertThat(flowOf(queue))
+        .isEqualTo(
+            second.toBuilder().addTenants(first.getTenants(0).toBuilder().clearWeight()).build());
     assertThat(queue.lease(10).getItemsList()).hasSize(2);
   }
 

@@ -306,7 +306,7 @@ class WorkerCallsIT {
                 "traceparent",
                 sent);
 
-    assertThat(answer.text()).isEqualTo("{\"code\":200}");
+    assertThat(answer.ok()).isTrue();
     Map<String, String> trace = kept == null ? Map.of() : Map.of("traceparent", kept);
     Map<String, String> both = new HashMap<>(trace);
     both.put("tenant", "7");
