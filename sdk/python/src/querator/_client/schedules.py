@@ -97,6 +97,8 @@ async def put_fields(call: MakeCall, queue: str, schedule: Schedule) -> Json:
     if schedule.paused is None:
         # Previous release: its nodes resume a schedule without this.
         fields["keep_paused"] = True
+    else:
+        fields["paused"] = schedule.paused
     return await call("schedules.put", fields)
 
 
@@ -121,7 +123,7 @@ async def _stored(call: MakeCall, queue: str, name: str) -> Json:
 
 def _write_schedule(queue: str, schedule: Schedule) -> Json:
     fields: Json = {"queue_name": queue, "item": write_item(schedule.item, queue)}
-    for name in ("name", "cron", "time_zone", "overlap", "paused", "note"):
+    for name in ("name", "cron", "time_zone", "overlap", "note"):
         if value := getattr(schedule, name):
             fields[name] = value
     for name in ("every", "catch_up", "jitter"):
