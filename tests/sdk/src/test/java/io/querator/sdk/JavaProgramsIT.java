@@ -138,7 +138,9 @@ final class JavaProgramsIT {
 
     Process mails = start(log, source.toString());
     try {
-      await().untilAsserted(() -> assertThat(log).content().contains("mail to ada@example.com"));
+      await()
+          .untilAsserted(
+              () -> assertThat(log).content().contains("mail to ada@example.com", "order"));
     } finally {
       mails.destroy();
       assertThat(awaitEnd(mails)).isZero();
@@ -146,8 +148,7 @@ final class JavaProgramsIT {
 
     queue.awaitEmpty();
     assertThat(log).content().doesNotContain("mail to null");
-    assertThat(await().until(dead::items, items -> !items.isEmpty()).getFirst().getError())
-        .contains("none of the fields");
+    assertThat(dead.items()).as("the payload with an unknown field is given back").isEmpty();
   }
 
   @Tag("long")
