@@ -7,6 +7,7 @@ Both print the path of their SDK, and the stored names of its classes and functi
 import inspect
 import pickle
 import sys
+from dataclasses import replace
 from pathlib import Path
 from typing import Any
 
@@ -35,7 +36,9 @@ def stored_definitions() -> list[Any]:
 
 def values() -> list[object]:
     flow = Flow(tenants={"acme": Tenant(paused=True)})
-    return [NewItem({"to": "ada"}), Done(1), Split([send.item("ada")]), flow]
+    # Previous release: its items have another default for `protect_started`, which a pickle keeps.
+    item, part = (replace(each, protect_started=True) for each in (NewItem({"to": "ada"}), send.item("ada")))
+    return [item, Done(1), Split([part]), flow]
 
 
 def write(file: Path) -> None:
