@@ -110,7 +110,7 @@ class AnonymousAdminTest {
 
     assertThat(prefix(key.formatted("shop", "ci"))).startsWith("qtr-ci-");
     assertThat(prefix(key.formatted("shop", ""))).startsWith("qtr-web-");
-    assertThat(prefix(key.formatted("", ""))).startsWith("qtr-live-");
+    assertThat(prefix("{'permissions':['queue.list']}")).startsWith("qtr-live-");
   }
 
   private String prefix(String request) {

@@ -114,8 +114,10 @@ class CallPermissionsTest {
   private String key(String scope, List<String> permissions) {
     return admin(
             "/v1/apikeys.create",
-            "{'namespace_scope':'%s','permissions':['%s']}"
-                .formatted(scope, String.join("','", permissions)))
+            "{%s'permissions':['%s']}"
+                .formatted(
+                    scope.isEmpty() ? "" : "'namespace_scope':'" + scope + "',",
+                    String.join("','", permissions)))
         .body()
         .path("key")
         .asText();
