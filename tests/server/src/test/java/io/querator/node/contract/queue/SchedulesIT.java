@@ -182,7 +182,11 @@ final class SchedulesIT {
     TestSchedules full = new TestSchedules(api, server.queue(info -> info.setNamespace(namespace)));
     TestSchedules paused = new TestSchedules(api, server.queue());
     TestSchedules free = new TestSchedules(api, server.queue());
-    full.queue().produce("the only one");
+    // A node counts a namespace's items periodically, so the quota does not apply at once.
+    String produce = "{'queue_name':'%s','items':[{}]}".formatted(full.queue().name());
+    await()
+        .atMost(PATIENCE)
+        .until(() -> api.json("/v1/queue.produce", produce).text().contains("quota exceeded"));
     api.ok(
         Call.QUEUE_PAUSE,
         QueuePauseRequest.newBuilder().setQueueName(paused.queue().name()).setProduce(true));
