@@ -37,6 +37,7 @@ final class ClusterRecorder {
                       .setExpireTimeout("876000h"));
       cluster.awaitSpread(queue, RecordedCluster.PARTITIONS);
       RecordedCluster.PAYLOADS.forEach(queue::produce);
+      // Compaction runs on a timer, and the recording needs the snapshot that it writes.
       Thread.sleep(COMPACTION);
       cluster.stop("b", "TERM");
       cluster.start("b");
