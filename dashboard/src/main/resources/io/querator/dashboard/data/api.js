@@ -57,8 +57,8 @@ async function send(path, init) {
   } catch {
     throw new Refusal(answer.status, `The answer is not JSON: ${text.slice(0, 200)}`, {});
   }
-  if (!answer.ok && body.message) {
-    throw new Refusal(answer.status, body.message, body.details ?? {});
+  if (!answer.ok && (body.message || init.method === 'POST')) {
+    throw new Refusal(answer.status, body.message ?? `The response has the status ${answer.status}.`, body.details ?? {});
   }
   body.warnings?.forEach((/** @type {string} */ warning) => warnings.add(warning));
   return body;
@@ -76,6 +76,9 @@ export function call(name, request, signal) {
   const headers = { 'Content-Type': 'application/json', Accept: 'application/json;fields=all' };
   return send(`v1/${name}`, { method: 'POST', headers, body: JSON.stringify(request), signal });
 }
+
+/** A key with which the node executes a repeated request only once. `crypto.randomUUID` would need HTTPS. */
+export const idempotencyKey = () => crypto.getRandomValues(new Uint32Array(4)).join('-');
 
 /** @param {unknown} problem @param {string} reason */
 export const isRefusal = (problem, reason) => problem instanceof Refusal && problem.details.reason === reason;

@@ -2,7 +2,7 @@
 // What can be done with a queue, each as a question.
 import { html, nothing } from '../lit-html.js';
 import { Refusal, call, isRefusal } from '../data/api.js';
-import { ask, field, keep, text, tick } from './dialog.js';
+import { ask, field, given, keep, text, tick } from './dialog.js';
 import { whole } from '../data/queue-statistics.js';
 import { count, number } from '../shared/format.js';
 import { places } from '../data/permissions.js';
@@ -16,14 +16,11 @@ export const MANY = 100;
 
 const SAVE_ATTEMPTS = 5;
 
-/** What is no number stays text, for the node to refuse. @param {Record<string, string>} values @param {string[]} names of numbers */
-function given(values, ...names) {
-  return Object.fromEntries(
-    Object.entries(values)
-      .filter(([, value]) => value !== '')
-      .map(([name, value]) => [name, names.includes(name) && Number.isFinite(Number(value)) ? Number(value) : value]),
-  );
-}
+const SETTING_TYPES = {
+  numbers: ['requested_partitions', 'max_attempts', 'retry_factor'],
+  durations: ['lease_timeout', 'expire_timeout', 'retry_delay', 'retry_delay_max', 'keep'],
+  names: ['queue_name', 'namespace', 'dead_queue'],
+};
 
 /** @param {Record<string, string>} values @param {Record<string, string>} [defaults] of a new queue */
 const limits = (values, defaults) => html`
@@ -57,7 +54,7 @@ export function newQueue() {
   const without = { dead: false };
   const order = { strict: false };
   const request = () => ({
-    ...given(values, 'requested_partitions', 'max_attempts', 'retry_factor'),
+    ...given(values, SETTING_TYPES),
     ...(without.dead && { dead_queue: '' }),
     ...(order.strict && { strict_order: true }),
     create_only: true,
@@ -124,7 +121,7 @@ export function settings(info) {
     ...(stored.keep && { keep: '0s' }),
     ...(order.strict !== Boolean(info.strict_order) && { strict_order: order.strict }),
     ...(edited().dead_queue === '' && { dead_queue: '' }),
-    ...given({ ...settingValues(stored), ...edited() }, 'requested_partitions', 'max_attempts', 'retry_factor'),
+    ...given({ ...settingValues(stored), ...edited() }, SETTING_TYPES),
   });
   ask({
     title: `Settings of ${info.queue_name}`,
@@ -152,7 +149,7 @@ export function settings(info) {
 /** @param {string} queue */
 export function produce(queue) {
   const values = { kind: '', reference: '', delay: '', priority: '', tenant: '', group: '', utf8: '' };
-  const request = () => ({ queue_name: queue, request_timeout: '1m', items: [given(values, 'priority')] });
+  const request = () => ({ queue_name: queue, request_timeout: '1m', items: [given(values, { numbers: ['priority'], durations: ['delay'] })] });
   ask({
     title: `Produce an item into ${queue}`,
     body: () => html`

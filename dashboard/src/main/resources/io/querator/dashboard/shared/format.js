@@ -63,10 +63,24 @@ export function span(seconds) {
   return next && rest > 0 && whole / size < 10 ? `${large} ${rest} ${next[1]}` : large;
 }
 
-/** `1 min` for `1m0s`, as the API writes it. @param {string} text */
+/** `1 min` for `1m0s` and `30 d` for `720h0m0s`, as the API writes them. @param {string} text */
 export function duration(text) {
-  const parts = [...text.matchAll(/([\d.]+)(h|ms|m|s)/g)].filter(([, size]) => Number(size) > 0);
+  const inDays = text.replace(/^\d+(?=h)/, hours => `${Math.floor(Number(hours) / 24)}d${Number(hours) % 24}`);
+  const parts = [...inDays.matchAll(/([\d.]+)(d|h|ms|m|s)/g)].filter(([, size]) => Number(size) > 0);
   return parts.map(([, size, unit]) => `${size} ${unit === 'm' ? 'min' : unit}`).join(' ') || text;
+}
+
+/** @type {Record<string, number>} */
+const SECONDS = { d: 86_400, h: 3_600, m: 60, s: 1, ms: 1e-3, us: 1e-6, µs: 1e-6, ns: 1e-9 };
+const TERM = /(\d*\.?\d+)(d|h|ms|m|s|[uµn]s)/g;
+
+/** Turns a duration that was typed as the pages print it, such as `1 h 30 min`, into the API's `1h30m`. @param {string} text */
+export const apiDuration = text => text.toLowerCase().replace(/(?<=[^\d\s])\s+|\s+(?=[^\d\s])/g, '').replace(/(?<=\d)(?:(d)ays?|(h)ours?|(m)in(?:ute)?s?|(s)ec(?:ond)?s?)/g, '$1$2$3$4').trim();
+
+/** The length of a typed duration, or NaN if the text is not a duration. @param {string} text */
+export function secondsOf(text) {
+  const terms = apiDuration(text).replace(/^0$/, '0s');
+  return terms && !terms.replace(TERM, '') ? [...terms.matchAll(TERM)].reduce((sum, [, size, unit]) => sum + Number(size) * SECONDS[unit], 0) : NaN;
 }
 
 /** @param {number} length */
