@@ -153,8 +153,9 @@ queue:
     lease-size: 16MiB
     # How many rows one step of a background scan reads or deletes. Range: 100 to 100,000.
     chunk-items: 5000
-    # The maximum number of items in one transfer to a dead-letter queue. Range: 1 to 1,000.
-    dead-items: 100
+    # The maximum number of items in one transfer to another queue: dead letters, redriven items, follow-ups, parts or a
+    # subscription's copies. Range: 1 to 1,000.
+    dead-items: 1000
 
 # The list of 1 to 64 databases that store the partitions. The first one also stores the queue definitions. See
 # docs/operations/storages.md.

@@ -16,7 +16,7 @@ import io.querator.storage.setting.Range;
 /// @param scheduledItems the most scheduled items whose due times are cached
 /// @param leaseSize the most content in one lease response, which always has at least one item
 /// @param chunkItems the most rows that one step of a background scan reads or deletes
-/// @param deadItems the most items in one transfer to another partition
+/// @param deadItems the most items in one transfer to another partition, dead or not
 public record PartitionLimits(
     @Range(min = "1", max = "100_000") int turnItems,
     @Range(min = "64KiB", max = "256MiB") ByteSize turnSize,
@@ -45,5 +45,5 @@ public record PartitionLimits(
           10_000,
           new ByteSize(16 * MIB),
           5_000,
-          100);
+          1_000);
 }

@@ -58,7 +58,7 @@ class RecordedSettingsTest {
       queue.partition.scheduled-items int 10000
       queue.partition.lease-size ByteSize 16MiB
       queue.partition.chunk-items int 5000
-      queue.partition.dead-items int 100
+      queue.partition.dead-items int 1000
       storages.0.name String default
       storages.0.url DatabaseUrl embedded
       storages.0.user String -

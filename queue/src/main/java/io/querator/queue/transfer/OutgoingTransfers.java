@@ -137,7 +137,8 @@ public final class OutgoingTransfers {
   /// Gives up the expired rows of a lane whose only target is unavailable, and ends its pass.
   private void expire(TransferLane lane) {
     List<ItemHead> expired =
-        lane.expired(memory.clock.hold().expiredBy(turnContext.now()), SourceRules.BATCH_ITEMS_MAX);
+        lane.expired(
+            memory.clock.hold().expiredBy(turnContext.now()), context.limits().deadItems());
     List<ItemHead> first = Heads.first(expired, turnContext.changes().movableBytes());
     giveUp(lane, first, DropReason.EXPIRED);
     lane.pass.stopped = true;

@@ -1,8 +1,8 @@
 package io.querator.queue.transfer;
 
-import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.HashSet;
-import java.util.List;
+import java.util.Map;
 import java.util.Set;
 
 /// One attempt to send all rows of a [TransferLane], in the order of their positions. Owned by the
@@ -27,8 +27,11 @@ final class Pass {
   /// The open batches whose targets have failed to answer.
   final Set<OpenBatch> failed = new HashSet<>();
 
-  /// The sequence of each row that was skipped because of an open batch.
-  final List<OutgoingRow.Sequence> held = new ArrayList<>();
+  /// The sequences of the rows that were skipped because of an open batch.
+  final Set<OutgoingRow.Sequence> held = new HashSet<>();
+
+  /// How many such rows each queue has.
+  final Map<String, Integer> heldByQueue = new HashMap<>();
 
   /// Whether skipped rows were forgotten to make room for later ones.
   boolean evicted;

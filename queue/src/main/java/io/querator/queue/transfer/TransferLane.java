@@ -322,7 +322,7 @@ public final class TransferLane {
     pass.skippedUpTo = row.position();
     pass.held.add(row.sequence());
     String queue = row.sequence().queue();
-    if (pass.held.stream().filter(one -> one.queue().equals(queue)).count() >= heldMax) {
+    if (pass.heldByQueue.merge(queue, 1, Integer::sum) >= heldMax) {
       pass.unavailable.add(queue);
     }
   }

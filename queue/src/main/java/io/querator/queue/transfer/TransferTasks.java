@@ -74,7 +74,7 @@ public record TransferTasks(PartitionStore store, PartitionContext context) {
       });
     }
     List<ItemHead> batch =
-        Heads.first(lane.next(lane.rules.batchItems(context.limits())), TransferReader.BATCH_BYTES);
+        Heads.first(lane.next(context.limits().deadItems()), TransferReader.BATCH_BYTES);
     Reservation contents = context.pools().deliveries().open(settings.account());
     lane.keep(contents);
     if (contents.tryGrow(MemoryPool.costOf(batch))) {

@@ -81,7 +81,7 @@ final class SimulatedCluster {
             random.nextInt(1, 20),
             MIB,
             random.nextInt(1, 20),
-            1);
+            10);
     context =
         new PartitionContext(
             clock,
