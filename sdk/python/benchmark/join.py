@@ -1,22 +1,19 @@
 """Compares a join with a Celery chord: one job has many parts, and adds up their results.
 
 A round lasts until the producer has that sum. Each side has one worker process, which runs 50 parts at a
-time. `querator bench chains` starts the node, and runs this program.
+time.
 """
 
 import argparse
 import importlib
 import math
 import os
-import signal
 import sys
-import tempfile
 import time
 from collections.abc import Callable
-from pathlib import Path
 
 import load
-from compare import CELERY, HERE, spread
+from compare import CELERY, HERE, spread, started_servers
 from servers import Servers
 
 SIDES = {"querator_join": "querator_join", "celery_chord": CELERY.replace("with_celery", "celery_chord")}
@@ -27,11 +24,12 @@ def start(servers: Servers, module: str, worker: str) -> dict[str, Callable[[int
     """Starts a side's worker, and returns its functions that run one join, by their titles."""
     environment = {
         "BENCHMARK_URL": servers.redis.url,
-        "QUERATOR_URL": os.environ["QUERATOR_URL"],
+        "QUERATOR_URL": servers.querator.url,
         "PYTHONPATH": os.pathsep.join((str(HERE), str(HERE / "sides"))),
     }
     servers.start(module, sys.executable, "-m", *worker.split(), env=environment)
     load.URL = servers.redis.url
+    os.environ["QUERATOR_URL"] = servers.querator.url
     return importlib.import_module(f"sides.{module}").VARIANTS
 
 
@@ -44,11 +42,10 @@ def seconds(join: Callable[[int], int], parts: int) -> float:
 
 def main() -> None:
     parser = argparse.ArgumentParser(prog="benchmark/run join", description=__doc__)
-    parser.add_argument("--rounds", type=int, required=True)
-    parser.add_argument("--parts", type=int, required=True)
+    parser.add_argument("--rounds", type=int, default=3)
+    parser.add_argument("--parts", type=int, default=10_000)
     options = parser.parse_args()
-    signal.signal(signal.SIGTERM, lambda *_: sys.exit(143))  # Stops the servers.
-    with tempfile.TemporaryDirectory(prefix="querator-python-") as folder, Servers(Path(folder)) as servers:
+    with started_servers() as servers:
         joins = {name: join for side in SIDES.items() for name, join in start(servers, *side).items()}
         for join in joins.values():
             seconds(join, math.ceil(options.parts / 10))  # Without a JIT compiler, a short warm-up is enough.

@@ -1,6 +1,6 @@
 """Starts the servers on free ports, with their data in a temporary folder.
 
-All of them sync to disk, except `querator_in_memory`.
+All of them sync to disk.
 """
 
 import os
@@ -75,21 +75,13 @@ class Servers(ExitStack):
 
     @cached_property
     def querator(self) -> Server:
-        node = self._start_node("querator", "--data", str(self.folder / "data"))
-        return Server(node.url, (*node.pids, int(self._postmaster()[0])))
-
-    @cached_property
-    def querator_in_memory(self) -> Server:
-        return self._start_node("querator-in-memory", "--storage", "memory")
-
-    def _start_node(self, name: str, *flags: str) -> Server:
         command = os.environ.get("QUERATOR_COMMAND") or str(Path(__file__).parents[3] / "querator")
         address = f"127.0.0.1:{_free_port()}"
-        node = self.start(name, command, "--listen", address, *flags, env={})
+        node = self.start("querator", command, "--listen", address, "--data", str(self.folder / "data"), env={})
         self._await(
-            name, node, lambda: httpx.get(f"http://{address}/health/ready", trust_env=False).is_success
+            "querator", node, lambda: httpx.get(f"http://{address}/health/ready", trust_env=False).is_success
         )
-        return Server(f"http://{address}", (node.pid,))
+        return Server(f"http://{address}", (node.pid, int(self._postmaster()[0])))
 
     @cached_property
     def postgres(self) -> Server:

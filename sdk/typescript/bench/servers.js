@@ -38,22 +38,10 @@ export class Servers {
 
   /** With `roundTripMs`, the node and all other clients reach PostgreSQL and Redis through a proxy that adds this delay. */
   async start(roundTripMs = 0) {
-    const [postgres, redis] = [await this.#startPostgres(), await this.startRedis()];
+    const [postgres, redis] = [await this.#startPostgres(), await this.#startRedis()];
     if (roundTripMs > 0) this.pids.proxy = [await this.#startProxy(roundTripMs)];
     const node = await this.#startNode();
     Object.assign(this.pids, { querator: [node, postgres], bullmq: [redis], "pg-boss": [postgres], dbos: [postgres] });
-  }
-
-  /** Starts only PostgreSQL and the node. */
-  async startQuerator() {
-    const postgres = await this.#startPostgres();
-    this.pids.querator = [await this.#startNode(), postgres];
-  }
-
-  /** Returns the columns of a query's only row. */
-  query(sql) {
-    const flags = ["-XAtc", sql, this.addresses.postgresUrl];
-    return execFileSync(find("psql"), flags, { encoding: "utf8" }).trim().split("|");
   }
 
   versions() {
@@ -85,7 +73,7 @@ export class Servers {
     return this.#spawn(find("postgres"), flags, user, (log) => log.includes("ready to accept connections"));
   }
 
-  async startRedis() {
+  async #startRedis() {
     const port = (this.addresses.redisPort = await freePort());
     const flags = [
       "--bind",

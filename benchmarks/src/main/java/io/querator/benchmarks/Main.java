@@ -1,16 +1,10 @@
 package io.querator.benchmarks;
 
-import io.querator.benchmarks.busy.BusyBench;
-import io.querator.benchmarks.busy.BusyFlags;
-import io.querator.benchmarks.chains.ChainsBench;
-import io.querator.benchmarks.chains.ChainsFlags;
+import io.querator.benchmarks.features.Features;
+import io.querator.benchmarks.features.FeaturesFlags;
 import io.querator.benchmarks.guard.Guard;
 import io.querator.benchmarks.guard.GuardFlags;
 import io.querator.benchmarks.harness.Printable;
-import io.querator.benchmarks.outbox.OutboxBench;
-import io.querator.benchmarks.outbox.OutboxFlags;
-import io.querator.benchmarks.push.PushBench;
-import io.querator.benchmarks.push.PushFlags;
 import io.querator.benchmarks.queues.QueuesBench;
 import io.querator.benchmarks.queues.QueuesFlags;
 import io.querator.benchmarks.scale.Scale;
@@ -19,11 +13,6 @@ import io.querator.benchmarks.scale.ScaleOptions;
 import io.querator.benchmarks.sides.LoadException;
 import io.querator.benchmarks.simulation.Simulation;
 import io.querator.benchmarks.simulation.SimulationFlags;
-import io.querator.benchmarks.sqs.SqsBench;
-import io.querator.benchmarks.sqs.SqsFlags;
-import io.querator.benchmarks.sqs.SqsReport;
-import io.querator.benchmarks.steady.SteadyBench;
-import io.querator.benchmarks.steady.SteadyFlags;
 import io.querator.cli.bench.BenchException;
 import io.querator.cli.shell.Arguments;
 import io.querator.cli.shell.CommandFailure;
@@ -41,10 +30,9 @@ import java.sql.SQLException;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
-import java.util.function.Consumer;
 
-/// `querator bench compare`, `guard`, `scale`, `busy`, `idle`, `queues`, `outbox`, `push`,
-/// `chains`, `sqs`, `steady`, `simulate` and `micro`. Progress goes to the standard error.
+/// `querator bench features`, `compare`, `guard`, `scale`, `queues`, `simulate` and `micro`.
+/// Progress goes to the standard error.
 public final class Main {
   private static final int USAGE = 2;
   private static final int FAILED = 1;
@@ -57,12 +45,6 @@ public final class Main {
         throws IOException, SQLException, InterruptedException;
   }
 
-  /// A benchmark whose result is lines of `name: value`.
-  private interface Benchmark<F> {
-    List<String> run(F flags, Path builtJar, Consumer<String> progress)
-        throws IOException, SQLException, InterruptedException;
-  }
-
   /// Exits with 1 if it failed, with 2 if the arguments are wrong.
   public static void main(String[] arguments) throws Exception {
     System.setProperty("logback.configurationFile", "logback-benchmarks.xml");
@@ -70,22 +52,16 @@ public final class Main {
     String name = words.isEmpty() ? "" : words.getFirst();
     List<String> rest = words.isEmpty() ? words : words.subList(1, words.size());
     switch (name) {
+      case "features" -> System.exit(run(Main::features, rest, new FeaturesFlags()));
       case "compare" -> System.exit(run(Main::compare, rest, new CompareFlags()));
       case "guard" -> System.exit(run(Main::guard, rest, new GuardFlags()));
       case "scale" -> System.exit(run(Main::scale, rest, new ScaleFlags()));
-      case "busy" -> System.exit(run(Main::busy, rest, new BusyFlags()));
-      case "idle" -> System.exit(report(Idle::run, rest, new IdleFlags()));
-      case "queues" -> System.exit(report(QueuesBench::run, rest, new QueuesFlags()));
-      case "outbox" -> System.exit(report(OutboxBench::run, rest, new OutboxFlags()));
-      case "sqs", "--sqs" -> System.exit(run(Main::sqs, rest, new SqsFlags()));
-      case "push" -> System.exit(report(PushBench::run, rest, new PushFlags()));
-      case "chains" -> System.exit(report(ChainsBench::run, rest, new ChainsFlags()));
-      case "steady" -> System.exit(report(SteadyBench::run, rest, new SteadyFlags()));
+      case "queues" -> System.exit(run(Main::queues, rest, new QueuesFlags()));
       case "simulate" -> System.exit(run(Main::simulate, rest, new SimulationFlags()));
       case "micro" -> org.openjdk.jmh.Main.main(rest.toArray(String[]::new));
       default -> {
         System.err.println(
-            "querator: the first argument must be one of compare, guard, scale, busy, idle, queues, outbox, push, chains, steady, sqs, simulate and micro");
+            "querator: the first argument must be one of features, compare, guard, scale, queues, simulate and micro");
         System.exit(USAGE);
       }
     }
@@ -145,32 +121,19 @@ public final class Main {
     return 0;
   }
 
-  private static int busy(List<String> arguments, Output output)
-      throws IOException, SQLException, InterruptedException {
-    BusyFlags flags = Arguments.parse(new BusyFlags(), arguments);
-    Printable report = BusyBench.run(flags, Options.builtJar(), output::note);
+  private static int features(List<String> arguments, Output output)
+      throws IOException, InterruptedException {
+    FeaturesFlags flags = Arguments.parse(new FeaturesFlags(), arguments);
+    Printable report = Features.run(flags, Options.builtJar(), output::note);
     output.report(report.text(), report.json());
     return 0;
   }
 
-  private static int sqs(List<String> arguments, Output output)
+  private static int queues(List<String> arguments, Output output)
       throws IOException, SQLException, InterruptedException {
-    SqsFlags flags = Arguments.parse(new SqsFlags(), arguments);
-    SqsReport report = SqsBench.run(flags, Options.builtJar(), output::note);
-    output.report(report.text(), report.json());
+    QueuesFlags flags = Arguments.parse(new QueuesFlags(), arguments);
+    List<String> facts = QueuesBench.run(flags, Options.builtJar(), output::note);
+    output.report(String.join("\n", facts), Json.mapper().valueToTree(Map.of("facts", facts)));
     return 0;
-  }
-
-  private static <F> int report(Benchmark<F> benchmark, List<String> arguments, F flags)
-      throws InterruptedException {
-    Command command =
-        (options, output) -> {
-          List<String> facts =
-              benchmark.run(Arguments.parse(flags, options), Options.builtJar(), output::note);
-          output.report(
-              String.join("\n", facts), Json.mapper().valueToTree(Map.of("facts", facts)));
-          return 0;
-        };
-    return run(command, arguments, flags);
   }
 }

@@ -31,9 +31,8 @@ import picocli.CommandLine.Option;
           + " machine. If producers and consumers share the node's machine, they compete with it"
           + " for CPU time.",
       "",
-      "In a checkout of the sources, ./querator also has the commands bench guard, bench compare,"
-          + " bench scale, bench busy, bench idle, bench queues, bench outbox, bench push, bench chains, bench steady, bench sqs,"
-          + " bench simulate and bench micro."
+      "In a checkout of the sources, ./querator also has the commands bench features, bench guard,"
+          + " bench compare, bench scale, bench queues, bench simulate and bench micro."
     })
 final class BenchCommand implements Callable<Integer> {
   @Mixin private final BenchFlags flags = new BenchFlags();

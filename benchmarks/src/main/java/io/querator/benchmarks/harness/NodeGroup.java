@@ -22,7 +22,7 @@ import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /// Node processes that share a database schema. They are named `n0`, `n1` and so on. If a start
-/// fails, the host's [CleanUp] ends the processes. Only one thread may add or remove nodes.
+/// fails, the host's [CleanUp] ends the processes.
 public final class NodeGroup implements AutoCloseable {
   /// JVM options with which all nodes are equally fast after a short warm-up. With the usual
   /// thresholds, code that runs a few times a second, such as that of heartbeats, is still being
@@ -46,13 +46,12 @@ public final class NodeGroup implements AutoCloseable {
       CleanUp cleanUp,
       @Nullable Cgroups cgroups) {}
 
-  private record Member(String name, ChildNode node, @Nullable Cgroup cgroup) {}
+  private record Member(ChildNode node, @Nullable Cgroup cgroup) {}
 
   private final Host host;
   private final String schema;
   private final Map<String, String> shared;
   private final List<Member> members = new ArrayList<>();
-  private int started;
 
   private NodeGroup(Host host, String schema, Map<String, String> shared) {
     this.host = host;
@@ -100,23 +99,12 @@ public final class NodeGroup implements AutoCloseable {
     return group;
   }
 
-  /// Adds a node with a new name to a cluster, and waits until it is ready. It has no quota until
-  /// [#limit] is called again.
-  public void add() throws IOException, InterruptedException {
-    start(listeningOn(ChildNode.freePort())).awaitReady(PATIENCE);
-  }
-
-  /// Lets the newest node hand over its partitions and exit.
-  public void removeLast() throws IOException {
-    stop(members.removeLast().node(), PATIENCE);
-  }
-
   private static Map<String, String> listeningOn(int port) {
     return Map.of("cluster.listen", "127.0.0.1:" + port);
   }
 
   private ChildNode start(Map<String, String> own) throws IOException {
-    String name = "n" + started++;
+    String name = "n" + members.size();
     Map<String, String> settings = new HashMap<>(shared);
     settings.putAll(own);
     host.database().storage().forEach((key, value) -> settings.put("storages.0." + key, value));
@@ -138,7 +126,7 @@ public final class NodeGroup implements AutoCloseable {
             variables,
             ServerLogs.lines("node in " + directory));
     host.cleanUp().watch(node.pid());
-    members.add(new Member(name, node, cgroup));
+    members.add(new Member(node, cgroup));
     return node;
   }
 
@@ -156,10 +144,6 @@ public final class NodeGroup implements AutoCloseable {
 
   public List<ChildNode> nodes() {
     return members.stream().map(Member::node).toList();
-  }
-
-  public List<String> names() {
-    return members.stream().map(Member::name).toList();
   }
 
   public List<URI> uris() {
@@ -189,12 +173,8 @@ public final class NodeGroup implements AutoCloseable {
   @Override
   public void close() throws IOException {
     for (ChildNode node : nodes()) {
-      stop(node, Duration.ZERO);
+      node.stop(Duration.ZERO);
+      host.cleanUp().forget(node.pid());
     }
-  }
-
-  private void stop(ChildNode node, Duration patience) throws IOException {
-    node.stop(patience);
-    host.cleanUp().forget(node.pid());
   }
 }

@@ -1,14 +1,12 @@
 package io.querator.benchmarks.harness;
 
 import io.querator.benchmarks.Storage;
-import io.querator.benchmarks.sides.QueratorSide;
 import io.querator.benchmarks.sides.Server;
 import io.querator.benchmarks.sides.UnavailableException;
 import io.querator.cli.process.CleanUp;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.Map;
 import java.util.function.Consumer;
 
 /// A temporary directory with a running database. Closing the site removes both.
@@ -26,13 +24,6 @@ public record Site(Server database, Path directory, CleanUp cleanUp) implements 
         throw new IOException(e.getMessage(), e);
       }
     }
-  }
-
-  /// Starts a node on the database, and waits until it is ready.
-  public TemporaryNode startNode(Path jar, Map<String, String> settings)
-      throws IOException, InterruptedException {
-    return new TemporaryNode(
-        QueratorSide.startNode(database, jar, directory, cleanUp, settings), cleanUp);
   }
 
   @Override

@@ -1,6 +1,5 @@
-/// What the benchmarks of single features share. A [Site] has a database and starts nodes. A
-/// [Report] runs alternating rounds of several [Series], and collects the results. [Range] declares
-/// a numeric option.
+/// What the benchmarks share. A [Site] has a temporary database, a [NodeGroup] runs several nodes,
+/// and [Range] declares a numeric option.
 @NullMarked
 package io.querator.benchmarks.harness;
 

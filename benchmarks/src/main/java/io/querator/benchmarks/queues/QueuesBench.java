@@ -1,6 +1,6 @@
 package io.querator.benchmarks.queues;
 
-import static io.querator.benchmarks.harness.Report.format;
+import static io.querator.benchmarks.harness.Numbers.format;
 import static java.util.Objects.requireNonNull;
 
 import io.querator.benchmarks.Storage;

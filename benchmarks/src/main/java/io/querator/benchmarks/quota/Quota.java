@@ -1,6 +1,6 @@
 package io.querator.benchmarks.quota;
 
-import static io.querator.benchmarks.harness.Report.format;
+import static io.querator.benchmarks.harness.Numbers.format;
 
 /// The CPU time that one node may use.
 ///

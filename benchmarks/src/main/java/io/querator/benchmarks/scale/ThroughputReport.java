@@ -1,6 +1,6 @@
 package io.querator.benchmarks.scale;
 
-import static io.querator.benchmarks.harness.Report.format;
+import static io.querator.benchmarks.harness.Numbers.format;
 
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.querator.benchmarks.harness.Printable;

@@ -25,6 +25,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
+import java.util.stream.Stream;
 
 /// Querator: a node on the shared server, loaded over HTTP by `querator bench`. That runs in this
 /// process, so it is as warm as the clients of the other sides.
@@ -98,12 +99,17 @@ public final class QueratorSide implements Side {
   /// @throws IOException if it does not start
   public static ChildNode startNode(Server server, Path jar, Path directory, CleanUp cleanUp)
       throws IOException, InterruptedException {
-    return startNode(server, jar, directory, cleanUp, Map.of());
+    return startNode(server, jar, directory, cleanUp, Map.of(), List.of());
   }
 
-  /// The same with more settings, by their names.
+  /// The same with more settings, by their names, and more options of the JVM.
   public static ChildNode startNode(
-      Server server, Path jar, Path directory, CleanUp cleanUp, Map<String, String> more)
+      Server server,
+      Path jar,
+      Path directory,
+      CleanUp cleanUp,
+      Map<String, String> more,
+      List<String> jvm)
       throws IOException, InterruptedException {
     Map<String, String> settings = new HashMap<>();
     more.forEach((name, value) -> settings.put(ChildNode.variable(name), value));
@@ -116,7 +122,7 @@ public final class QueratorSide implements Side {
             directory,
             List.of(),
             List.of("-jar", jar.toString()),
-            List.of(HEAP),
+            Stream.concat(Stream.of(HEAP), jvm.stream()).toList(),
             settings,
             ServerLogs.lines("node in " + directory));
     cleanUp.watch(node.pid());

@@ -6,7 +6,6 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.querator.cli.shell.Arguments;
 import io.querator.cli.text.UsageException;
 import java.util.List;
-import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.Test;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
@@ -38,20 +37,5 @@ final class HarnessTest {
           .hasMessage("--rounds must be a number from 1 to 100, not '%s'", value);
     }
     assertThatThrownBy(() -> rounds("--rounds")).hasMessage("--rounds needs a value");
-  }
-
-  @Test
-  void alternatesTheSeriesAndComparesTheirMediansAndRounds() throws Exception {
-    AtomicInteger calls = new AtomicInteger();
-    Series odd = new Series("odd", calls::incrementAndGet, null);
-    Report report = new Report(_ -> {});
-
-    report.rates(4, odd, new Series("even", calls::incrementAndGet, odd));
-
-    assertThat(report.facts())
-        .containsExactly(
-            "odd: 4 (1 to 7) items/s",
-            "even: 5 (2 to 8) items/s, 1.25 of odd",
-            "even, ratio within a round: 1.27 (1.14 to 2.00)");
   }
 }

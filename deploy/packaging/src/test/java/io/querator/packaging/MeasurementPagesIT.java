@@ -1,11 +1,9 @@
 package io.querator.packaging;
 
-import io.querator.storage.TestPorts;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
 import org.junit.jupiter.api.Tag;
-import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.api.parallel.Isolated;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -17,14 +15,10 @@ import org.junit.jupiter.params.provider.MethodSource;
 @Tag("measurement")
 @Isolated
 final class MeasurementPagesIT {
-  private static final String TRACING = "sdk/README.md";
-
   @TempDir private Path directory;
 
   static List<String> pages() throws IOException {
-    return Claim.pages(MeasurementPagesIT.class).stream()
-        .filter(page -> !page.equals(TRACING))
-        .toList();
+    return Claim.pages(MeasurementPagesIT.class);
   }
 
   @ParameterizedTest
@@ -37,19 +31,6 @@ final class MeasurementPagesIT {
         shell.assumeInstalled(mongod.isEmpty() ? "mongod" : mongod);
         shell.run("export QUERATOR_TEST_MONGOD='" + mongod + "'");
       }
-      reader.enterClone().typeRestAndPrint();
-    }
-  }
-
-  @Test
-  void measuresTheCostOfTracing() throws IOException {
-    try (Walkthrough reader = new Walkthrough(MeasurementPagesIT.class, TRACING, directory)) {
-      reader.startNode("./querator --traces-endpoint=http://localhost:" + TestPorts.reserve());
-      reader
-          .shell()
-          .run(
-              "NODE_PID=" + reader.nodePid(),
-              "DATABASE_PID=$(head -n 1 data/postgres/cluster/postmaster.pid)");
       reader.enterClone().typeRestAndPrint();
     }
   }

@@ -150,10 +150,6 @@ final class Walkthrough implements AutoCloseable {
     }
   }
 
-  long nodePid() {
-    return nodes.getLast().process().pid();
-  }
-
   /// Removes the next command from the page, for a test that has to run it in a special way.
   ///
   /// @return the command, with the replacements
