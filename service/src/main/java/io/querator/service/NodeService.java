@@ -206,7 +206,8 @@ public final class NodeService implements AutoCloseable {
     findings.add(missingDefinitions::findings);
     TransferDirectory directory =
         new TransferDirectory(queues, this::catchUp, missingDefinitions::mayReturn);
-    transfers = new TransferCalls(directory, admission, router, clock, droppedItems);
+    transfers =
+        new TransferCalls(directory, admission, router, clock, droppedItems, this::allNodesAreNew);
     runs = new QueueRuns(queues, admission);
     context = createContext(setup, databaseClocks);
     int loadsMax = setup.settings().loadsMax();

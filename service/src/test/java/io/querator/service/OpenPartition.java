@@ -58,7 +58,8 @@ public final class OpenPartition {
             new AdmissionRules(_ -> null),
             new PartitionRouter(new NoPeers(), clock),
             clock,
-            new DroppedItems(none, clock)),
+            new DroppedItems(none, clock),
+            () -> true),
         TurnObserver.NONE,
         new SplittableRandom(1));
   }

@@ -47,6 +47,9 @@ public final class ChainMemory {
   /// Whether the partition may have [ParkedJobs]. If not, no turn looks for any.
   public boolean hasParkedJobs;
 
+  /// Whether the partition has [io.querator.storage.state.JobFormatMark#COMPACT_CHAINS].
+  public boolean usesCompactFormat;
+
   private long parkedCheckAt;
 
   // The fields of ChainSummary.

@@ -110,6 +110,7 @@ public final class MemoryLoader {
                 JobFormatMark.KEY,
                 JobFormatMark.LOOPS.key(),
                 JobFormatMark.STRICT_ORDER.key(),
+                JobFormatMark.COMPACT_CHAINS.key(),
                 TransferStart.KEY))) {
       if (mark.key().equals(TransferStart.KEY)) {
         start = TransferStart.decode(mark);
@@ -117,6 +118,8 @@ public final class MemoryLoader {
         memory.checkpoints.markLoopAndHandlerFormat();
       } else if (mark.key().equals(JobFormatMark.STRICT_ORDER.key())) {
         memory.markStrictOrderFormat();
+      } else if (mark.key().equals(JobFormatMark.COMPACT_CHAINS.key())) {
+        memory.chains.usesCompactFormat = true;
       } else {
         memory.markJobFormat();
         memory.checkpoints.load(store, opened);

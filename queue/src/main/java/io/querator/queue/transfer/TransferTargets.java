@@ -22,6 +22,11 @@ public interface TransferTargets extends CancelTargets {
     return true;
   }
 
+  /// Whether every node of the cluster runs this release. Must not block.
+  default boolean allNodesAreNew() {
+    return true;
+  }
+
   /// Whether the sender's partition still exists, as far as this node knows. Must not block.
   boolean exists(TransferSender sender);
 

@@ -20,6 +20,7 @@ import io.querator.queue.loop.ItemTotals;
 import io.querator.queue.memory.Lease;
 import io.querator.queue.memory.PartitionMemory;
 import io.querator.queue.transfer.TransferTarget;
+import io.querator.queue.transfer.TransferTargets;
 import io.querator.storage.PartitionStore;
 import io.querator.storage.catalog.PauseHistory;
 import io.querator.storage.item.AffinityKey;
@@ -74,6 +75,7 @@ public final class TurnContext {
   private @Nullable Map<DropReason, Integer> dropped;
 
   private final PartitionStore store;
+  private final TransferTargets targets;
   private @Nullable TurnRows rows;
   private @Nullable CheckpointTurn checkpoints;
   private @Nullable ParkedJobs parked;
@@ -113,6 +115,7 @@ public final class TurnContext {
     changes = new TurnChanges(budget.begin(settings.account()));
     this.trail = new TurnTrail(context.trail(), memory);
     this.store = store;
+    targets = context.transfers();
     this.memory = memory;
     this.settings = settings;
     this.totals = totals;
@@ -177,6 +180,22 @@ public final class TurnContext {
   void useStrictOrderFormat() {
     memory.markStrictOrderFormat();
     changes.putState(JobFormatMark.STRICT_ORDER);
+  }
+
+  /// Writes [JobFormatMark#COMPACT_CHAINS], unless a node of the cluster could not read that
+  /// format.
+  ///
+  /// @return whether the turn may store the compact forms of chains
+  public boolean tryUseCompactChains() {
+    // Previous release: it would misread these forms.
+    if (!targets.allNodesAreNew()) {
+      return false;
+    }
+    if (!memory.chains.usesCompactFormat) {
+      memory.chains.usesCompactFormat = true;
+      changes.putState(JobFormatMark.COMPACT_CHAINS);
+    }
+    return true;
   }
 
   /// Makes the turn commit even if it changes nothing, by storing the low-water mark again. An

@@ -27,6 +27,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.function.BiPredicate;
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -45,6 +46,7 @@ public final class TransferCalls implements TransferTargets {
   private final DroppedItems droppedItems;
   private final LegacyTransfers legacy;
   private final AdmissionRules admission;
+  private final BooleanSupplier allNodesAreNew;
   private volatile BiPredicate<String, BatchId> outboxes = (_, _) -> true;
   private volatile Consumer<String> deadQueues = _ -> {};
 
@@ -53,13 +55,20 @@ public final class TransferCalls implements TransferTargets {
       AdmissionRules admission,
       PartitionRouter router,
       InstantSource clock,
-      DroppedItems droppedItems) {
+      DroppedItems droppedItems,
+      BooleanSupplier allNodesAreNew) {
+    this.allNodesAreNew = allNodesAreNew;
     this.directory = directory;
     this.admission = admission;
     this.router = router;
     this.clock = clock;
     this.droppedItems = droppedItems;
     legacy = new LegacyTransferCalls(directory, router, clock);
+  }
+
+  @Override
+  public boolean allNodesAreNew() {
+    return allNodesAreNew.getAsBoolean();
   }
 
   @Override

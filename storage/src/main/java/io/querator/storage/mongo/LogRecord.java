@@ -74,8 +74,11 @@ sealed interface LogRecord {
     /// The format of a partition that has [io.querator.storage.state.JobFormatMark#STRICT_ORDER].
     static final int STRICT_ORDER_FORMAT = 6;
 
+    /// The format of a partition that has [io.querator.storage.state.JobFormatMark#COMPACT_CHAINS].
+    static final int COMPACT_CHAINS_FORMAT = 7;
+
     /// The highest format that this version can read.
-    static final int FORMAT = STRICT_ORDER_FORMAT;
+    static final int FORMAT = COMPACT_CHAINS_FORMAT;
 
     /// Returns a format that versions without support for a base refuse to open, if there is a
     /// base. They would delete the copied data as uncommitted.

@@ -113,6 +113,7 @@ final class OpenEpoch {
           case JOBS -> LogRecord.Open.JOB_FORMAT;
           case LOOPS -> LogRecord.Open.LOOP_FORMAT;
           case STRICT_ORDER -> LogRecord.Open.STRICT_ORDER_FORMAT;
+          case COMPACT_CHAINS -> LogRecord.Open.COMPACT_CHAINS_FORMAT;
         };
     if (format() < needed) {
       new PartitionLog(documents).raiseFormat(opening.number(), needed);

@@ -44,6 +44,9 @@ final class MysqlSchema {
   /// The first version that knows `strict_order`. It changes no table.
   static final int WITH_STRICT_ORDER = 6;
 
+  /// The first version that knows the compact forms of chains. It changes no table.
+  static final int WITH_COMPACT_CHAINS = 7;
+
   /// The schema version of the previous release. Nodes that know only a lower one are locked out.
   static final int PREVIOUS_RELEASE = WITH_STRICT_ORDER;
 
@@ -68,6 +71,7 @@ final class MysqlSchema {
       case JOBS -> WITH_JOBS;
       case LOOPS -> WITH_LOOPS;
       case STRICT_ORDER -> WITH_STRICT_ORDER;
+      case COMPACT_CHAINS -> WITH_COMPACT_CHAINS;
     };
   }
 
@@ -78,7 +82,8 @@ final class MysqlSchema {
         new Step(WITH_STATE, 1, List.of(state())),
         new Step(WITH_JOBS, 1, List.of()),
         new Step(WITH_LOOPS, 1, List.of()),
-        new Step(WITH_STRICT_ORDER, 1, List.of()));
+        new Step(WITH_STRICT_ORDER, 1, List.of()),
+        new Step(WITH_COMPACT_CHAINS, 1, List.of()));
   }
 
   private String fence() {

@@ -37,6 +37,9 @@ final class PostgresSchema {
   /// The first version that knows `strict_order`. It changes no table.
   static final int WITH_STRICT_ORDER = 7;
 
+  /// The first version that knows the compact forms of chains. It changes no table.
+  static final int WITH_COMPACT_CHAINS = 8;
+
   /// The schema version of the previous release. Nodes that know only a lower one are locked out.
   static final int PREVIOUS_RELEASE = WITH_STRICT_ORDER;
 
@@ -177,7 +180,8 @@ final class PostgresSchema {
               """),
           new Step(WITH_JOBS, 1, "SELECT 1"),
           new Step(WITH_LOOPS, 1, "SELECT 1"),
-          new Step(WITH_STRICT_ORDER, 1, "SELECT 1"));
+          new Step(WITH_STRICT_ORDER, 1, "SELECT 1"),
+          new Step(WITH_COMPACT_CHAINS, 1, "SELECT 1"));
 
   private static final int CURRENT = STEPS.getLast().version();
 
@@ -193,6 +197,7 @@ final class PostgresSchema {
       case JOBS -> WITH_JOBS;
       case LOOPS -> WITH_LOOPS;
       case STRICT_ORDER -> WITH_STRICT_ORDER;
+      case COMPACT_CHAINS -> WITH_COMPACT_CHAINS;
     };
   }
 

@@ -33,8 +33,11 @@ public record Fence(
   /// The format of a partition that has [io.querator.storage.state.JobFormatMark#STRICT_ORDER].
   public static final int STRICT_ORDER_FORMAT = 5;
 
+  /// The format of a partition that has [io.querator.storage.state.JobFormatMark#COMPACT_CHAINS].
+  public static final int COMPACT_CHAINS_FORMAT = 6;
+
   /// The highest format that this version can open.
-  public static final int FORMAT = STRICT_ORDER_FORMAT;
+  public static final int FORMAT = COMPACT_CHAINS_FORMAT;
 
   public static int numberOf(StateChanges.Format format) {
     return switch (format) {
@@ -42,6 +45,7 @@ public record Fence(
       case JOBS -> JOB_FORMAT;
       case LOOPS -> LOOP_FORMAT;
       case STRICT_ORDER -> STRICT_ORDER_FORMAT;
+      case COMPACT_CHAINS -> COMPACT_CHAINS_FORMAT;
     };
   }
 

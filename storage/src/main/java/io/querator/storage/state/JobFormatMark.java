@@ -23,6 +23,13 @@ public record JobFormatMark() {
           new StateKey(StateKind.JOB_FORMAT, "strict_order"),
           StoredJson.write(new JobFormatMark()));
 
+  /// A fourth mark, for a partition that has stored the compact forms of chains, such as a batch of
+  /// copies that have no outgoing rows.
+  public static final StateEntry COMPACT_CHAINS =
+      new StateEntry(
+          new StateKey(StateKind.JOB_FORMAT, "compact_chains"),
+          StoredJson.write(new JobFormatMark()));
+
   public StateEntry encode() {
     return new StateEntry(KEY, StoredJson.write(this));
   }

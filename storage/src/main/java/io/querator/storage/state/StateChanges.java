@@ -40,11 +40,15 @@ public record StateChanges(List<StateEntry> puts, List<StateKey> deletes) {
     STATE,
     JOBS,
     LOOPS,
-    STRICT_ORDER
+    STRICT_ORDER,
+    COMPACT_CHAINS
   }
 
   /// Returns the format that the partition has at least after these changes.
   public Format format() {
+    if (writes(JobFormatMark.COMPACT_CHAINS.key())) {
+      return Format.COMPACT_CHAINS;
+    }
     if (writes(JobFormatMark.STRICT_ORDER.key())) {
       return Format.STRICT_ORDER;
     }

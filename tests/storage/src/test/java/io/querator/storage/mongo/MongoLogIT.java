@@ -349,11 +349,11 @@ final class MongoLogIT {
 
   @Test
   void doesNotOpenWhatANewerVersionWrote() {
-    raw.update(Filters.eq("owner", claim(1).owner()), Updates.set("format", 7));
+    raw.update(Filters.eq("owner", claim(1).owner()), Updates.set("format", 8));
 
     assertThatThrownBy(this::takeOver)
         .isInstanceOf(StorageException.Corrupt.class)
-        .hasMessageContaining("has format 7, this version knows up to 6");
+        .hasMessageContaining("has format 8, this version knows up to 7");
   }
 
   @Test

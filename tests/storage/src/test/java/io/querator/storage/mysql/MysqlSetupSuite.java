@@ -316,13 +316,13 @@ abstract class MysqlSetupSuite {
   @Test
   void refusesASchemaThatNeedsANewerProgram() throws SQLException {
     open().close();
-    execute("INSERT INTO schema_version (version, oldest_reader) VALUES (8, 1)");
+    execute("INSERT INTO schema_version (version, oldest_reader) VALUES (98, 1)");
     open().close();
-    execute("INSERT INTO schema_version (version, oldest_reader) VALUES (9, 9)");
+    execute("INSERT INTO schema_version (version, oldest_reader) VALUES (99, 99)");
 
     assertThatThrownBy(this::open)
         .isInstanceOf(StorageException.Corrupt.class)
-        .hasMessageContaining("needs at least version 9");
+        .hasMessageContaining("needs at least version 99");
   }
 
   @Test
@@ -361,6 +361,9 @@ abstract class MysqlSetupSuite {
       store.commit(List.of(batch(withState).state(puts(JobFormatMark.STRICT_ORDER)).build()));
       assertThat(execute(oldest)).isEqualTo("6");
       assertThat(execute("SELECT format FROM fence WHERE partition_key = 2")).isEqualTo("5");
+      store.commit(List.of(batch(withState).state(puts(JobFormatMark.COMPACT_CHAINS)).build()));
+      assertThat(execute(oldest)).isEqualTo("7");
+      assertThat(execute("SELECT format FROM fence WHERE partition_key = 2")).isEqualTo("6");
       store.drop(withState.key());
       assertThat(execute("SELECT COUNT(*) FROM state")).isEqualTo("0");
     }

@@ -355,13 +355,13 @@ final class PostgresSetupIT {
   @Test
   void refusesASchemaThatNeedsANewerProgram() throws SQLException {
     open(TestStores.settings(database)).close();
-    execute("INSERT INTO querator.schema_version (version, oldest_reader) VALUES (8, 1)");
+    execute("INSERT INTO querator.schema_version (version, oldest_reader) VALUES (98, 1)");
     open(TestStores.settings(database)).close();
-    execute("INSERT INTO querator.schema_version (version, oldest_reader) VALUES (9, 9)");
+    execute("INSERT INTO querator.schema_version (version, oldest_reader) VALUES (99, 99)");
 
     assertThatThrownBy(() -> open(TestStores.settings(database)))
         .isInstanceOf(StorageException.Corrupt.class)
-        .hasMessageContaining("needs at least version 9");
+        .hasMessageContaining("needs at least version 99");
   }
 
   @Test
@@ -401,6 +401,9 @@ final class PostgresSetupIT {
       store.commit(List.of(batch(withState).state(puts(JobFormatMark.STRICT_ORDER)).build()));
       assertThat(execute(oldest)).isEqualTo("7");
       assertThat(execute("SELECT format FROM querator.fence WHERE partition = 2")).isEqualTo("5");
+      store.commit(List.of(batch(withState).state(puts(JobFormatMark.COMPACT_CHAINS)).build()));
+      assertThat(execute(oldest)).isEqualTo("8");
+      assertThat(execute("SELECT format FROM querator.fence WHERE partition = 2")).isEqualTo("6");
       store.drop(withState.key());
       assertThat(execute("SELECT COUNT(*) FROM querator.state")).isEqualTo("0");
     }
