@@ -185,7 +185,7 @@ consume() {
       mv "$work/holds" "$work/held"
       read -r <>"$work/never" # until it is killed
     fi
-    jq -c --arg queue "$queue" '{queue_name: $queue, partition: (.partition // 0), request_timeout: "1m", ids: [.items[].id]}' \
+    jq -c --arg queue "$queue" '{queue_name: $queue, request_timeout: "1m", ids: [.items[].id]}' \
       "$work/leased.$number" >"$work/complete.$number"
     call_until_done /v1/queue.complete "$work/answer.$number" "$work/complete.$number" || return 1
     jq '.items[].reference | tonumber' "$work/leased.$number" >>"$work/completed.$number"

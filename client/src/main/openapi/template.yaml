@@ -159,7 +159,7 @@ calls:
       `done` completes items with a result and with follow-ups. Follow-ups are validated like the items of queue.produce, need
       the permission `queue.produce` for their queues, and are added exactly once if this call completes their item.
     requests:
-      two-items: {"queue_name":"email-queue","partition":0,"request_timeout":"1m","ids":["38j2WTwJsQKcKBGiDlBIgMHJnMb","38j2WTwJsQKcKBGiDlBIgMHJnMc"]}
+      two-items: {"queue_name":"email-queue","request_timeout":"1m","ids":["38j2WTwJsQKcKBGiDlBIgMHJnMb","38j2WTwJsQKcKBGiDlBIgMHJnMc"]}
     errors:
       - $ref: '#/components/x-messages/transport'
       - 400 done is invalid; '<id>' is listed twice
@@ -176,6 +176,7 @@ calls:
       - 400 done is invalid; cannot be given with 'follow'
       - $ref: '#/components/x-messages/queueName'
       - 400 partition is invalid; '<p>' is not a valid partition
+      - 400 ids is invalid; they are from partitions <p> and <p>, send the ids of each lease in a call of their own
       - '400 request timeout is invalid; <go text> - expected format: 900ms, 5m or 15m'
       - 400 ids is invalid; list of ids cannot be empty
       - 400 ids is invalid; max_complete_batch_size is 1000 but received <n>
@@ -195,11 +196,12 @@ calls:
       Otherwise it is scheduled for that time. `dead` moves
       the item to the dead-letter queue. The call times out after `5m`.
     requests:
-      now-later-and-dead: {"queue_name":"email-queue","partition":0,"items":[{"id":"38j2WTwJsQKcKBGiDlBIgMHJnMb"},{"id":"38j2WTwJsQKcKBGiDlBIgMHJnMc","retry_at":"2036-03-01T09:00:00Z"},{"id":"38j2WTwJsQKcKBGiDlBIgMHJnMd","dead":true}]}
+      now-later-and-dead: {"queue_name":"email-queue","items":[{"id":"38j2WTwJsQKcKBGiDlBIgMHJnMb"},{"id":"38j2WTwJsQKcKBGiDlBIgMHJnMc","retry_at":"2036-03-01T09:00:00Z"},{"id":"38j2WTwJsQKcKBGiDlBIgMHJnMd","dead":true}]}
     errors:
       - $ref: '#/components/x-messages/transport'
       - $ref: '#/components/x-messages/queueName'
       - 400 partition is invalid; '<p>' is not a valid partition
+      - 400 ids is invalid; they are from partitions <p> and <p>, send the ids of each lease in a call of their own
       - 400 items is invalid; list of items cannot be empty
       - 400 items is invalid; max_complete_batch_size is 1000 but received <n>
       - '400 invalid storage id; ''<id>'': <ksuid text>'
@@ -221,7 +223,7 @@ calls:
       `exact`. While a lease is extended in time, no other consumer gets the item. Ids that are no longer leased are returned
       as `lost`, and the other leases are still extended.
     requests:
-      one-item: {"queue_name":"email-queue","partition":0,"ids":["38j2WTwJsQKcKBGiDlBIgMHJnMb"],"lease_timeout":"1m"}
+      one-item: {"queue_name":"email-queue","ids":["38j2WTwJsQKcKBGiDlBIgMHJnMb"],"lease_timeout":"1m"}
     result: The result for each item.
     responses:
       one-item: {"items":[{"id":"38j2WTwJsQKcKBGiDlBIgMHJnMb","lease_deadline":"2036-03-01T08:01:00.123456Z","lease_left":"59.999s"}]}
@@ -232,6 +234,7 @@ calls:
       - 400 check_only is invalid; cannot be given with 'exact' or 'follow'
       - $ref: '#/components/x-messages/queueName'
       - 400 partition is invalid; '<p>' is not a valid partition
+      - 400 ids is invalid; they are from partitions <p> and <p>, send the ids of each lease in a call of their own
       - '400 request timeout is invalid; <go text> - expected format: 900ms, 5m or 15m'
       - 400 request timeout is invalid; maximum timeout is '15m' but '<d>' was requested
       - 400 request timeout is invalid; minimum timeout is '10ms' but '<d>' was requested
@@ -250,11 +253,12 @@ calls:
       Without `delay`, the items keep their places in the queue. Ids that are no longer leased do not fail the call;
       `details.ids` of the 200 response lists them.
     requests:
-      one-item: {"queue_name":"email-queue","partition":0,"ids":["38j2WTwJsQKcKBGiDlBIgMHJnMb"]}
+      one-item: {"queue_name":"email-queue","ids":["38j2WTwJsQKcKBGiDlBIgMHJnMb"]}
     errors:
       - $ref: '#/components/x-messages/transport'
       - $ref: '#/components/x-messages/queueName'
       - 400 partition is invalid; '<p>' is not a valid partition
+      - 400 ids is invalid; they are from partitions <p> and <p>, send the ids of each lease in a call of their own
       - '400 request timeout is invalid; <go text> - expected format: 900ms, 5m or 15m'
       - 400 request timeout is invalid; maximum timeout is '15m' but '<d>' was requested
       - 400 request timeout is invalid; minimum timeout is '10ms' but '<d>' was requested
@@ -279,7 +283,7 @@ calls:
       the call. While another partition has older items, one in 16 calls with a `request_timeout` leases from any partition,
       so that no partition is starved.
     requests:
-      done-and-next: {"queue_name":"email-queue","partition":0,"ids":["38j2WTwJsQKcKBGiDlBIgMHJnMb"],"client_id":"worker-1","batch_size":1,"request_timeout":"1m"}
+      done-and-next: {"queue_name":"email-queue","ids":["38j2WTwJsQKcKBGiDlBIgMHJnMb"],"client_id":"worker-1","batch_size":1,"request_timeout":"1m"}
     result: The next items, if there are any.
     responses:
       one-item: {"queue_name":"email-queue","items":[{"kind":"welcome-email","id":"38j2WTwJsQKcKBGiDlBIgMHJnMb","attempts":1,"lease_deadline":"2036-03-01T08:01:00.123456Z","bytes":"e30=","lease_left":"59.999s"}]}
@@ -299,6 +303,7 @@ calls:
       - 400 queue is a topic; subscribe a queue to '<q>'
       - $ref: '#/components/x-messages/queueName'
       - 400 partition is invalid; '<p>' is not a valid partition
+      - 400 ids is invalid; they are from partitions <p> and <p>, send the ids of each lease in a call of their own
       - '400 request timeout is invalid; <go text> - expected format: 900ms, 5m or 15m'
       - 400 request timeout is invalid; maximum timeout is '15m' but '<d>' was requested
       - 400 request timeout is invalid; minimum timeout is '10ms' but '<d>' was requested
@@ -329,7 +334,7 @@ calls:
       the counts in `parts`. Parts are validated like the items of queue.produce, and need the permission `queue.produce` for
       their queues.
     requests:
-      two-parts: {"queue_name":"videos","partition":0,"id":"38j2WTwJsQKcKBGiDlBIgMHJnMb","parts":[{"queue_name":"segments","utf8":"0"},{"queue_name":"segments","utf8":"1"}]}
+      two-parts: {"queue_name":"videos","id":"38j2WTwJsQKcKBGiDlBIgMHJnMb","parts":[{"queue_name":"segments","utf8":"0"},{"queue_name":"segments","utf8":"1"}]}
     errors:
       - $ref: '#/components/x-messages/transport'
       - $ref: '#/components/x-messages/queueName'
@@ -499,7 +504,7 @@ calls:
       Each entry succeeds or fails by itself, with the response or the error of `queue.checkpoint`. An entry also fails if it
       names another queue, or if its response would be an earlier value of more than 64 KiB.
     requests:
-      one-step: {"queue_name":"orders","partition":0,"items":[{"queue_name":"orders","id":"38j2WTwJsQKcKBGiDlBIgMHJnMb","name":"charge","value":"17"}]}
+      one-step: {"queue_name":"orders","items":[{"queue_name":"orders","id":"38j2WTwJsQKcKBGiDlBIgMHJnMb","name":"charge","value":"17"}]}
     result: The result for each entry.
     responses:
       one-step: {"items":[{"checkpoint":{"name":"charge","value":"17","created":true}}]}
@@ -507,6 +512,7 @@ calls:
       - $ref: '#/components/x-messages/transport'
       - $ref: '#/components/x-messages/queueName'
       - 400 partition is invalid; '<p>' is not a valid partition
+      - 400 ids is invalid; they are from partitions <p> and <p>, send the ids of each lease in a call of their own
       - '400 request timeout is invalid; <go text> - expected format: 900ms, 5m or 15m'
       - 400 request timeout is invalid; maximum timeout is '15m' but '<d>' was requested
       - 400 request timeout is invalid; minimum timeout is '10ms' but '<d>' was requested

@@ -217,7 +217,7 @@ paths:
             schema: {$ref: '#/components/schemas/QueueCompleteRequest'}
             examples:
               two-items:
-                value: {"queue_name": "email-queue", "partition": 0, "request_timeout": "1m", "ids": ["38j2WTwJsQKcKBGiDlBIgMHJnMb", "38j2WTwJsQKcKBGiDlBIgMHJnMc"]}
+                value: {"queue_name": "email-queue", "request_timeout": "1m", "ids": ["38j2WTwJsQKcKBGiDlBIgMHJnMb", "38j2WTwJsQKcKBGiDlBIgMHJnMc"]}
           application/protobuf:
             schema: {$ref: '#/components/schemas/Protobuf'}
             x-protobuf-message: querator.QueueCompleteRequest
@@ -246,6 +246,7 @@ paths:
         - 400 done is invalid; cannot be given with 'follow'
         - $ref: '#/components/x-messages/queueName'
         - 400 partition is invalid; '<p>' is not a valid partition
+        - 400 ids is invalid; they are from partitions <p> and <p>, send the ids of each lease in a call of their own
         - '400 request timeout is invalid; <go text> - expected format: 900ms, 5m or 15m'
         - 400 ids is invalid; list of ids cannot be empty
         - 400 ids is invalid; max_complete_batch_size is 1000 but received <n>
@@ -277,7 +278,7 @@ paths:
             schema: {$ref: '#/components/schemas/QueueRetryRequest'}
             examples:
               now-later-and-dead:
-                value: {"queue_name": "email-queue", "partition": 0, "items": [{"id": "38j2WTwJsQKcKBGiDlBIgMHJnMb"}, {"id": "38j2WTwJsQKcKBGiDlBIgMHJnMc", "retry_at": "2036-03-01T09:00:00Z"}, {"id": "38j2WTwJsQKcKBGiDlBIgMHJnMd", "dead": true}]}
+                value: {"queue_name": "email-queue", "items": [{"id": "38j2WTwJsQKcKBGiDlBIgMHJnMb"}, {"id": "38j2WTwJsQKcKBGiDlBIgMHJnMc", "retry_at": "2036-03-01T09:00:00Z"}, {"id": "38j2WTwJsQKcKBGiDlBIgMHJnMd", "dead": true}]}
           application/protobuf:
             schema: {$ref: '#/components/schemas/Protobuf'}
             x-protobuf-message: querator.QueueRetryRequest
@@ -294,6 +295,7 @@ paths:
         - $ref: '#/components/x-messages/transport'
         - $ref: '#/components/x-messages/queueName'
         - 400 partition is invalid; '<p>' is not a valid partition
+        - 400 ids is invalid; they are from partitions <p> and <p>, send the ids of each lease in a call of their own
         - 400 items is invalid; list of items cannot be empty
         - 400 items is invalid; max_complete_batch_size is 1000 but received <n>
         - '400 invalid storage id; ''<id>'': <ksuid text>'
@@ -327,7 +329,7 @@ paths:
             schema: {$ref: '#/components/schemas/QueueExtendRequest'}
             examples:
               one-item:
-                value: {"queue_name": "email-queue", "partition": 0, "ids": ["38j2WTwJsQKcKBGiDlBIgMHJnMb"], "lease_timeout": "1m"}
+                value: {"queue_name": "email-queue", "ids": ["38j2WTwJsQKcKBGiDlBIgMHJnMb"], "lease_timeout": "1m"}
           application/protobuf:
             schema: {$ref: '#/components/schemas/Protobuf'}
             x-protobuf-message: querator.QueueExtendRequest
@@ -357,6 +359,7 @@ paths:
         - 400 check_only is invalid; cannot be given with 'exact' or 'follow'
         - $ref: '#/components/x-messages/queueName'
         - 400 partition is invalid; '<p>' is not a valid partition
+        - 400 ids is invalid; they are from partitions <p> and <p>, send the ids of each lease in a call of their own
         - '400 request timeout is invalid; <go text> - expected format: 900ms, 5m or 15m'
         - 400 request timeout is invalid; maximum timeout is '15m' but '<d>' was requested
         - 400 request timeout is invalid; minimum timeout is '10ms' but '<d>' was requested
@@ -387,7 +390,7 @@ paths:
             schema: {$ref: '#/components/schemas/QueueReleaseRequest'}
             examples:
               one-item:
-                value: {"queue_name": "email-queue", "partition": 0, "ids": ["38j2WTwJsQKcKBGiDlBIgMHJnMb"]}
+                value: {"queue_name": "email-queue", "ids": ["38j2WTwJsQKcKBGiDlBIgMHJnMb"]}
           application/protobuf:
             schema: {$ref: '#/components/schemas/Protobuf'}
             x-protobuf-message: querator.QueueReleaseRequest
@@ -404,6 +407,7 @@ paths:
         - $ref: '#/components/x-messages/transport'
         - $ref: '#/components/x-messages/queueName'
         - 400 partition is invalid; '<p>' is not a valid partition
+        - 400 ids is invalid; they are from partitions <p> and <p>, send the ids of each lease in a call of their own
         - '400 request timeout is invalid; <go text> - expected format: 900ms, 5m or 15m'
         - 400 request timeout is invalid; maximum timeout is '15m' but '<d>' was requested
         - 400 request timeout is invalid; minimum timeout is '10ms' but '<d>' was requested
@@ -440,7 +444,7 @@ paths:
             schema: {$ref: '#/components/schemas/QueueNextRequest'}
             examples:
               done-and-next:
-                value: {"queue_name": "email-queue", "partition": 0, "ids": ["38j2WTwJsQKcKBGiDlBIgMHJnMb"], "client_id": "worker-1", "batch_size": 1, "request_timeout": "1m"}
+                value: {"queue_name": "email-queue", "ids": ["38j2WTwJsQKcKBGiDlBIgMHJnMb"], "client_id": "worker-1", "batch_size": 1, "request_timeout": "1m"}
           application/protobuf:
             schema: {$ref: '#/components/schemas/Protobuf'}
             x-protobuf-message: querator.QueueNextRequest
@@ -479,6 +483,7 @@ paths:
         - 400 queue is a topic; subscribe a queue to '<q>'
         - $ref: '#/components/x-messages/queueName'
         - 400 partition is invalid; '<p>' is not a valid partition
+        - 400 ids is invalid; they are from partitions <p> and <p>, send the ids of each lease in a call of their own
         - '400 request timeout is invalid; <go text> - expected format: 900ms, 5m or 15m'
         - 400 request timeout is invalid; maximum timeout is '15m' but '<d>' was requested
         - 400 request timeout is invalid; minimum timeout is '10ms' but '<d>' was requested
@@ -521,7 +526,7 @@ paths:
             schema: {$ref: '#/components/schemas/QueueSplitRequest'}
             examples:
               two-parts:
-                value: {"queue_name": "videos", "partition": 0, "id": "38j2WTwJsQKcKBGiDlBIgMHJnMb", "parts": [{"queue_name": "segments", "utf8": "0"}, {"queue_name": "segments", "utf8": "1"}]}
+                value: {"queue_name": "videos", "id": "38j2WTwJsQKcKBGiDlBIgMHJnMb", "parts": [{"queue_name": "segments", "utf8": "0"}, {"queue_name": "segments", "utf8": "1"}]}
           application/protobuf:
             schema: {$ref: '#/components/schemas/Protobuf'}
             x-protobuf-message: querator.QueueSplitRequest
@@ -839,7 +844,7 @@ paths:
             schema: {$ref: '#/components/schemas/QueueCheckpointBatchRequest'}
             examples:
               one-step:
-                value: {"queue_name": "orders", "partition": 0, "items": [{"queue_name": "orders", "id": "38j2WTwJsQKcKBGiDlBIgMHJnMb", "name": "charge", "value": "17"}]}
+                value: {"queue_name": "orders", "items": [{"queue_name": "orders", "id": "38j2WTwJsQKcKBGiDlBIgMHJnMb", "name": "charge", "value": "17"}]}
           application/protobuf:
             schema: {$ref: '#/components/schemas/Protobuf'}
             x-protobuf-message: querator.QueueCheckpointBatchRequest
@@ -866,6 +871,7 @@ paths:
         - $ref: '#/components/x-messages/transport'
         - $ref: '#/components/x-messages/queueName'
         - 400 partition is invalid; '<p>' is not a valid partition
+        - 400 ids is invalid; they are from partitions <p> and <p>, send the ids of each lease in a call of their own
         - '400 request timeout is invalid; <go text> - expected format: 900ms, 5m or 15m'
         - 400 request timeout is invalid; maximum timeout is '15m' but '<d>' was requested
         - 400 request timeout is invalid; minimum timeout is '10ms' but '<d>' was requested
@@ -4817,7 +4823,7 @@ components:
           x-protobuf-number: 1
           x-protobuf-type: string
         partition:
-          description: Pass this value to queue.complete and queue.retry.
+          description: The partition of all these items.
           type: integer
           format: int32
           x-protobuf-name: partition
@@ -5133,6 +5139,7 @@ components:
           x-protobuf-number: 1
           x-protobuf-type: string
         partition:
+          description: Not needed, because an id names its partition.
           type: integer
           format: int32
           minimum: 0
@@ -5186,6 +5193,7 @@ components:
           x-protobuf-number: 1
           x-protobuf-type: string
         partition:
+          description: Not needed, because an id names its partition.
           type: integer
           format: int32
           minimum: 0
@@ -5257,6 +5265,7 @@ components:
           x-protobuf-number: 1
           x-protobuf-type: string
         partition:
+          description: Not needed, because an id names its partition.
           type: integer
           format: int32
           minimum: 0
@@ -5392,6 +5401,7 @@ components:
           x-protobuf-number: 1
           x-protobuf-type: string
         partition:
+          description: Not needed, because an id names its partition.
           type: integer
           format: int32
           minimum: 0
@@ -5440,7 +5450,7 @@ components:
           x-protobuf-number: 1
           x-protobuf-type: string
         partition:
-          description: The partition of the items in `ids` and `failed`. The new items can come from any partition.
+          description: Not needed, because an id names its partition.
           type: integer
           format: int32
           minimum: 0
@@ -10654,6 +10664,7 @@ components:
           x-protobuf-number: 1
           x-protobuf-type: string
         partition:
+          description: Not needed, because an id names its partition.
           type: integer
           format: int32
           minimum: 0
@@ -11381,7 +11392,7 @@ components:
           x-protobuf-number: 1
           x-protobuf-type: string
         partition:
-          description: The partition from which the items were leased.
+          description: Not needed, because an id names its partition.
           type: integer
           format: int32
           minimum: 0

@@ -11,6 +11,7 @@ import io.querator.api.field.CheckpointFields;
 import io.querator.api.field.Deadlines;
 import io.querator.api.field.RequestTimeout;
 import io.querator.api.route.Address;
+import io.querator.api.route.PartitionOfIds;
 import io.querator.api.route.Placements;
 import io.querator.api.route.Routes;
 import io.querator.client.Call;
@@ -48,8 +49,12 @@ record CheckpointBatchHandler(NodeService service, CheckpointHandler single) {
 
   /// Returns the handler, which executes the call on the owner of its partition.
   CallHandler<QueueCheckpointBatchRequest, QueueCheckpointBatchResponse> onOwner(Routes routes) {
-    return new Placements(service)
-        .ofRequest(ADDRESS, routes.toOwner(Call.QUEUE_CHECKPOINT_BATCH, ADDRESS, this::handle));
+    var routed = routes.toOwner(Call.QUEUE_CHECKPOINT_BATCH, ADDRESS, this::handle);
+    return new PartitionOfIds(new QueueLookup(service))
+        .ofBatch(
+            ADDRESS,
+            batch -> batch.getItemsList().stream().map(QueueCheckpointRequest::getId).toList(),
+            new Placements(service).ofRequest(ADDRESS, routed));
   }
 
   private QueueCheckpointBatchResponse handle(

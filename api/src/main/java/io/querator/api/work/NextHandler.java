@@ -32,6 +32,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.stream.Stream;
 
 /// Handles `queue.next`, which completes or retries items and leases the next ones.
 ///
@@ -48,7 +49,7 @@ final class NextHandler implements CallHandler<QueueNextRequest, QueueLeaseRespo
   /// How long a request waits for items while it holds memory that other calls may need.
   private static final Duration LARGE_WAIT_MAX = Duration.ofSeconds(1);
 
-  private static final Address<QueueNextRequest> ADDRESS =
+  static final Address<QueueNextRequest> ADDRESS =
       Address.of(
           QueueNextRequest::getQueueName,
           QueueNextRequest::getPartition,
@@ -87,6 +88,15 @@ final class NextHandler implements CallHandler<QueueNextRequest, QueueLeaseRespo
     followUps.authorizeDone(queue.name(), request.getDoneList(), context);
     QueueLeaseResponse got = endItems(queue, request, context);
     return got.getItemsCount() > 0 ? got : wait(queue, request, context, got, context.listed() > 0);
+  }
+
+  /// Returns the ids of the items that the call completes or retries.
+  static List<String> ids(QueueNextRequest request) {
+    List<String> completed = FollowUps.ids(request.getIdsList(), request.getDoneList());
+    return request.getFailedCount() == 0
+        ? completed
+        : Stream.concat(completed.stream(), RetryItems.ids(request.getFailedList()).stream())
+            .toList();
   }
 
   /// The part that the owner of the partition executes. It does not wait for items.

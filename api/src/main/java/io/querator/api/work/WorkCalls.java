@@ -11,6 +11,7 @@ import io.querator.api.field.RefusedIds;
 import io.querator.api.field.RequestTimeout;
 import io.querator.api.quota.Quotas;
 import io.querator.api.route.Address;
+import io.querator.api.route.PartitionOfIds;
 import io.querator.api.route.Placements;
 import io.querator.api.route.Routes;
 import io.querator.client.Call;
@@ -22,7 +23,9 @@ import io.querator.client.message.QueueRetryRequest;
 import io.querator.client.message.QueueSplitRequest;
 import io.querator.service.NodeService;
 import java.time.InstantSource;
+import java.util.List;
 import java.util.function.BiConsumer;
+import java.util.function.Function;
 
 /// Registers the calls of producers and consumers.
 public final class WorkCalls {
@@ -78,38 +81,68 @@ public final class WorkCalls {
         new NextHandler(queues, deadlines, routes, refusedIds, retryItems, lease, followUps);
 
     Placements placements = new Placements(service);
-    OwnerCalls onOwner = new OwnerCalls(calls, routes, placements);
+    PartitionOfIds byIds = new PartitionOfIds(queues);
+    OwnerCalls onOwner = new OwnerCalls(calls, routes, placements, byIds);
     calls
         .on(Call.QUEUE_PRODUCE, placements.ofProduce(produce), produce.part())
         .on(Call.QUEUE_LEASE, placements.ofLease(lease))
-        .on(Call.QUEUE_NEXT, placements.ofLease(next), next::part);
+        .on(
+            Call.QUEUE_NEXT,
+            placements.ofLease(byIds.ofBatch(NextHandler.ADDRESS, NextHandler::ids, next)),
+            next::part);
     onOwner.add(
         Call.QUEUE_COMPLETE,
         COMPLETE,
+        request -> FollowUps.ids(request.getIdsList(), request.getDoneList()),
         (request, context) ->
             followUps.authorizeDone(request.getQueueName(), request.getDoneList(), context),
         new CompleteHandler(queues, deadlines, refusedIds, followUps));
-    onOwner.add(
+    SplitHandler split = new SplitHandler(service, queues, deadlines, refusedIds, followUps);
+    calls.on(
         Call.QUEUE_SPLIT,
-        SPLIT,
-        followUps::authorizeParts,
-        new SplitHandler(service, queues, deadlines, refusedIds, followUps));
+        byIds.ofItem(
+            SPLIT,
+            QueueSplitRequest::getId,
+            onOwner.routed(Call.QUEUE_SPLIT, SPLIT, followUps::authorizeParts, split)));
     onOwner.add(
-        Call.QUEUE_RETRY, RETRY, new RetryHandler(queues, deadlines, refusedIds, retryItems));
+        Call.QUEUE_RETRY,
+        RETRY,
+        request -> RetryItems.ids(request.getItemsList()),
+        new RetryHandler(queues, deadlines, refusedIds, retryItems));
     onOwner.add(
-        Call.QUEUE_EXTEND, EXTEND, new ExtendHandler(queues, deadlines, refusedIds, messages));
-    onOwner.add(Call.QUEUE_RELEASE, RELEASE, new ReleaseHandler(queues, deadlines, refusedIds));
+        Call.QUEUE_EXTEND,
+        EXTEND,
+        QueueExtendRequest::getIdsList,
+        new ExtendHandler(queues, deadlines, refusedIds, messages));
+    onOwner.add(
+        Call.QUEUE_RELEASE,
+        RELEASE,
+        QueueReleaseRequest::getIdsList,
+        new ReleaseHandler(queues, deadlines, refusedIds));
   }
 
-  /// Registers calls that the owner of the request's partition executes.
-  private record OwnerCalls(CallHandlers.Builder calls, Routes routes, Placements placements) {
+  /// Registers calls that the owner of the items' partition executes.
+  private record OwnerCalls(
+      CallHandlers.Builder calls, Routes routes, Placements placements, PartitionOfIds byIds) {
     <Q extends Message, A extends Message> void add(
-        Call<Q, A> call, Address<Q> address, CallHandler<Q, A> handler) {
-      add(call, address, (_, _) -> {}, handler);
+        Call<Q, A> call,
+        Address<Q> address,
+        Function<Q, List<String>> ids,
+        CallHandler<Q, A> handler) {
+      add(call, address, ids, (_, _) -> {}, handler);
+    }
+
+    <Q extends Message, A extends Message> void add(
+        Call<Q, A> call,
+        Address<Q> address,
+        Function<Q, List<String>> ids,
+        BiConsumer<Q, RequestContext> check,
+        CallHandler<Q, A> handler) {
+      calls.on(call, byIds.ofBatch(address, ids, routed(call, address, check, handler)));
     }
 
     /// @param check runs before the call is forwarded
-    <Q extends Message, A extends Message> void add(
+    <Q extends Message, A extends Message> CallHandler<Q, A> routed(
         Call<Q, A> call,
         Address<Q> address,
         BiConsumer<Q, RequestContext> check,
@@ -120,7 +153,7 @@ public final class WorkCalls {
             check.accept(request, context);
             return routed.handle(request, context);
           };
-      calls.on(call, placements.ofRequest(address, checked));
+      return placements.ofRequest(address, checked);
     }
   }
 }

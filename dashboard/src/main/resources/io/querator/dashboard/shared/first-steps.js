@@ -14,7 +14,7 @@ const STEPS = [
   ],
   ['2. Produce an item', 'The item is stored before the call returns.', [['queue.produce', { queue_name: 'hello', request_timeout: '1m', items: [{ kind: 'greeting', utf8: 'good night' }] }]]],
   ['3. Lease it', 'Complete the item in time, or another consumer gets it.', [['queue.lease', { queue_name: 'hello', client_id: 'me', batch_size: 1, request_timeout: '5s' }]]],
-  ['4. Complete it', 'Use the id that the lease returned.', [['queue.complete', { queue_name: 'hello', partition: 0, request_timeout: '1m', ids: ['<id>'] }]]],
+  ['4. Complete it', 'Use the id that the lease returned.', [['queue.complete', { queue_name: 'hello', request_timeout: '1m', ids: ['<id>'] }]]],
 ];
 
 export const begin = () => html`<div class="teach">

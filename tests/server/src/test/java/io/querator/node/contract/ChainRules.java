@@ -49,7 +49,7 @@ public record ChainRules(
   private Rules split(Contract contract) {
     String id = "'id':'" + contract.leased() + "'";
     Rules.Builder rules = contract.onQueue(Call.QUEUE_SPLIT, "'partition':0," + id);
-    Contract.partition(targets(rules, "parts", "{'parts':[%s]}"));
+    Contract.impossiblePartition(targets(rules, "parts", "{'parts':[%s]}"));
     Contract.workerTimeout(rules);
     text(rules, "memo", 4096, "{'memo':'%s'}");
     Contract.delay(rules, "timeout", "{'timeout':'%s'}")

@@ -55,7 +55,8 @@ record CheckpointRules(String queue, String ended, String leased, String waiting
   Rules batch(Contract contract) {
     String entry = "{'queue_name':'%s','id':'%s','name':'a'}".formatted(queue, leased);
     String fields = "'queue_name':'%s','partition':0,'items':[%s]".formatted(queue, entry);
-    Rules.Builder rules = Contract.partition(contract.onQueue(Call.QUEUE_CHECKPOINT_BATCH, fields));
+    Rules.Builder rules =
+        Contract.impossiblePartition(contract.onQueue(Call.QUEUE_CHECKPOINT_BATCH, fields));
     Contract.workerTimeout(rules);
     return rules
         .refuses(

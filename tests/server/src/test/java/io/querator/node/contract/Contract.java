@@ -266,7 +266,7 @@ public record Contract(
     Rules.Builder rules =
         onQueue(
             Call.QUEUE_COMPLETE, "'partition':0,'request_timeout':'1m','ids':['" + leased + "']");
-    partition(ChainRules.then(rules, leased));
+    impossiblePartition(ChainRules.then(rules, leased));
     timeoutSyntax(rules)
         .refuses("ids is invalid; list of ids cannot be empty", "{'ids':null}", "{'ids':[]}")
         .refuses(
@@ -284,7 +284,8 @@ public record Contract(
 
   private Rules retry() {
     Rules.Builder rules =
-        partition(onQueue(Call.QUEUE_RETRY, "'partition':0,'items':[{'id':'" + leased + "'}]"))
+        impossiblePartition(
+                onQueue(Call.QUEUE_RETRY, "'partition':0,'items':[{'id':'" + leased + "'}]"))
             .refuses(
                 "items is invalid; list of items cannot be empty", "{'items':null}", "{'items':[]}")
             .refuses(
@@ -342,7 +343,8 @@ public record Contract(
   }
 
   private Rules.Builder worker(Call<?, ?> call, String limit) {
-    Rules.Builder rules = partition(onQueue(call, "'partition':0,'ids':['" + leased + "']"));
+    Rules.Builder rules =
+        impossiblePartition(onQueue(call, "'partition':0,'ids':['" + leased + "']"));
     workerTimeout(rules);
     return rules
         .refuses("ids is invalid; list of ids cannot be empty", "{'ids':null}", "{'ids':[]}")
@@ -367,7 +369,7 @@ public record Contract(
 
   private Rules next() {
     Rules.Builder rules =
-        partition(
+        impossiblePartition(
             onQueue(
                 Call.QUEUE_NEXT,
                 "'partition':0,'client_id':'contract','batch_size':1,'ids':['" + leased + "']"));
@@ -451,7 +453,13 @@ public record Contract(
   }
 
   static Rules.Builder partition(Rules.Builder rules) {
-    for (String number : List.of("1", "-1", "2147483647", "-2147483648")) {
+    return impossiblePartition(
+        rules.refuses("partition is invalid; '1' is not a valid partition", "{'partition':1}"));
+  }
+
+  /// For the calls on leased items, in which any other number may be that of a dropped partition.
+  static Rules.Builder impossiblePartition(Rules.Builder rules) {
+    for (String number : List.of("-1", "2147483647", "-2147483648")) {
       rules.refuses(
           "partition is invalid; '" + number + "' is not a valid partition",
           "{'partition':" + number + "}");

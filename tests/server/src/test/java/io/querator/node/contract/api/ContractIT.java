@@ -329,6 +329,7 @@ class ContractIT {
           "Accept header '<v>' is invalid format or unrecognized content type, only [application/json,application/protobuf] are supported by this method",
           "no such method; <path>",
           "the lease ran out before it could be delivered; try again, and use a longer lease_timeout if this recurs",
+          "ids is invalid; they are from partitions <p> and <p>, send the ids of each lease in a call of their own",
           "queue has changed; read '<n>' again, and repeat your change",
           "headers is invalid; 'push-url' must be below <url or prefixes>",
           "headers is invalid; 'push-keys' must be one or two labels of 1 to 32 characters of a-z and 0-9, such as '2 1'",

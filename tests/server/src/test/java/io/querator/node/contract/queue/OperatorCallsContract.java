@@ -58,6 +58,74 @@ abstract class OperatorCallsContract {
     nodes.close();
   }
 
+  // Calls on leased items after a change of the partition count
+
+  @Test
+  void anIdIsEnoughThroughAnyNode() {
+    TestQueue queue = queue(3);
+    queue.update(info -> info.setKeep("1h"));
+    List<String> calls =
+        List.of(
+            "complete 'request_timeout':'1m','ids':['ID']",
+            "complete 'request_timeout':'1m','done':[{'id':'ID','result':'1'}]",
+            "retry 'items':[{'id':'ID','delay':'1h'}]",
+            "release 'ids':['ID'],'delay':'1h','partition':1",
+            "next 'client_id':'w','batch_size':1,'ids':['ID']",
+            "next 'client_id':'w','batch_size':1,'failed':[{'id':'ID','delay':'1h'}]",
+            "split 'id':'ID','sleep':true,'timeout':'1h'");
+    for (int node = 0; node < 3; node++) {
+      for (String call : calls) {
+        String id = leasedIn(queue, 2);
+
+        onItem(node, queue, id, "extend 'ids':['ID']");
+        onItem(
+            node, queue, id, "checkpoint.batch 'items':[{'queue_name':'Q','id':'ID','name':'a'}]");
+        onItem(node, queue, id, call);
+
+        assertThat(queue.stats(2).getTotalLeased()).as(call).isZero();
+      }
+    }
+  }
+
+  @Test
+  void refusesIdsOfSeveralPartitionsAndReportsThoseOfADroppedOneAsLost() {
+    TestQueue queue = queue(3);
+    String first = leasedIn(queue, 1);
+    String second = leasedIn(queue, 2);
+    String complete =
+        "{'queue_name':'%s','request_timeout':'1m','partial':true,'partition':2,'ids':['%s','%s']}"
+            .formatted(queue.name(), first, second);
+
+    assertThat(post(nodes.api(0), "queue.complete", complete).reply().getMessage())
+        .startsWith("ids is invalid; they are from partitions 1 and 2,");
+
+    assertThat(queue.complete(second).ok()).isTrue();
+    queue.update(info -> info.setRequestedPartitions(2));
+    EVENTUALLY.until(() -> queue.stats().getPartitionsCount() == 2);
+    assertThat(ok(nodes.api(0), "queue.complete", complete).reply().getDetailsMap())
+        .containsEntry("ids", second);
+    assertThat(queue.total()).isZero();
+  }
+
+  private static String leasedIn(TestQueue queue, int partition) {
+    assertThat(queue.imported(partition, 1)).hasSize(1);
+    return queue.leaseOne().getId();
+  }
+
+  /// Makes a call that must find its item leased.
+  ///
+  /// @param call the name and the fields, in which `Q` and `ID` stand for the queue and the id
+  private void onItem(int node, TestQueue queue, String id, String call) {
+    String[] parts = call.split(" ", 2);
+    String json =
+        ("{'queue_name':'Q'," + parts[1] + "}")
+            .replace("'Q'", "'" + queue.name() + "'")
+            .replace("'ID'", "'" + id + "'");
+    assertThat(ok(nodes.api(node), "queue." + parts[0], json).text())
+        .as(call)
+        .doesNotContain("\"lost\"", "\"details\"", "\"error\"");
+  }
+
   // Deleting a queue without force
 
   @Test
