@@ -109,18 +109,6 @@ public final class TaskWorkerBuilder {
             .handle(task.queue(), task.kind(), task.signature.payload(), limited));
   }
 
-  /// Always throws, because neither kind of failure handler is a safe default.
-  ///
-  /// @deprecated use [#onFailureFinal] or [#onFailureResumable]
-  // Previous release: its programs call this method, and have to learn what to choose.
-  @Deprecated
-  @SuppressWarnings("DoNotCallSuggester")
-  public <P> TaskWorkerBuilder onFailure(ObjectTask<P, ?> task, Failed.Handler<P> handler) {
-    throw new IllegalArgumentException(
-        "the failure handler of the %s must say whether it is final: call onFailureFinal if it undoes steps, so that the failed job can only be restarted; call onFailureResumable if it only reports, so that a redrive may resume after the finished steps"
-            .formatted(task));
-  }
-
   /// Sets the handler that runs when a job of the task dies or is cancelled, and that undoes none
   /// of its steps. A redrive may resume the failed job.
   ///

@@ -110,14 +110,6 @@ final class SafeDefaultsTest extends WorkflowFixture {
     assertThat(job.status().item().getError()).isEqualTo("given up");
   }
 
-  @Test
-  @SuppressWarnings("deprecation")
-  void asksWhetherAFailureHandlerIsFinal() {
-    assertThatIllegalArgumentException()
-        .isThrownBy(() -> tasks.worker().onFailure(WORKFLOW, (_, _) -> {}))
-        .withMessageContainingAll("onFailureFinal", "onFailureResumable");
-  }
-
   private static CompletableFuture<String> sendAsync(Object anything) {
     return CompletableFuture.completedFuture(anything.toString());
   }
