@@ -39,7 +39,7 @@ public final class ExportCommand extends NodeCommand {
     checkpoints.check();
     selection.checkOutgoing(client(), outgoing);
     Listing<QueueItem> listing =
-        new Listing<>(output(), selection.columns(output().format()), ItemJson::of);
+        new Listing<>(output(), selection.columns(output().format()), ItemJson::exported);
     selection.export(client(), listing, checkpoints, joins, output()::note);
     listing.end();
     return ExitStatus.OK;

@@ -19,6 +19,8 @@ final class ItemCursor {
 
   private static final BigInteger BASE = BigInteger.valueOf(DIGITS.length());
 
+  private static final int DIGITS_IN_LONG = 10;
+
   /// A page size that fits into a response even if all items have the maximum size.
   private static final int PAGE_SAFE = 32;
 
@@ -171,8 +173,14 @@ final class ItemCursor {
 
   private static BigInteger number(String id) {
     BigInteger number = BigInteger.ZERO;
-    for (int i = 0; i < id.length(); i++) {
-      number = number.multiply(BASE).add(BigInteger.valueOf(DIGITS.indexOf(id.charAt(i))));
+    for (int start = 0; start < id.length(); start += DIGITS_IN_LONG) {
+      long part = 0;
+      long scale = 1;
+      for (int i = start; i < Math.min(start + DIGITS_IN_LONG, id.length()); i++) {
+        part = part * DIGITS.length() + DIGITS.indexOf(id.charAt(i));
+        scale *= DIGITS.length();
+      }
+      number = number.multiply(BigInteger.valueOf(scale)).add(BigInteger.valueOf(part));
     }
     return number;
   }

@@ -87,13 +87,22 @@ public final class ItemJson {
 
   /// The payload is in `utf8` if it is text, else in `bytes`.
   public static ObjectNode of(QueueItem found) {
+    return of(found, Json.of(found.getItem()));
+  }
+
+  /// Leaves out the fields that are zero or empty, which would be most of an export.
+  static ObjectNode exported(QueueItem found) {
+    return of(found, Json.ofSetFields(found.getItem()));
+  }
+
+  private static ObjectNode of(QueueItem found, ObjectNode fields) {
     StorageItem item = found.getItem();
     ObjectNode json =
         Json.object()
             .put("id", item.getId())
             .put("state", found.getState())
             .put("partition", found.getPartition());
-    json.setAll(Json.of(item).remove(List.of("payload", "is_leased")));
+    json.setAll(fields.remove(List.of("payload", "is_leased")));
     json.put("status", item.getStatus().isEmpty() ? found.getState() : item.getStatus());
     if (!item.getIsLeased()) {
       json.remove("lease_deadline");

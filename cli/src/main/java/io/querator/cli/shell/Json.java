@@ -14,6 +14,8 @@ import com.fasterxml.jackson.databind.node.NumericNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.google.protobuf.ByteString;
 import com.google.protobuf.Descriptors.FieldDescriptor;
+import com.google.protobuf.DynamicMessage;
+import com.google.protobuf.InvalidProtocolBufferException;
 import com.google.protobuf.Message;
 import com.google.protobuf.Timestamp;
 import java.io.IOException;
@@ -105,16 +107,34 @@ public final class Json {
   public static ObjectNode of(Message message) {
     ObjectNode object = object();
     for (FieldDescriptor field : message.getDescriptorForType().getFields()) {
-      String name = field.getJsonName();
-      if (field.isMapField()) {
-        ObjectNode map = object.putObject(name);
-        value(message.getField(field))
-            .forEach(entry -> map.set(entry.path("key").asText(), entry.path("value")));
-      } else if (!field.hasPresence() || message.hasField(field)) {
-        object.set(name, value(message.getField(field)));
+      if (!field.hasPresence() || message.hasField(field)) {
+        put(object, field, message.getField(field));
       }
     }
     return object;
+  }
+
+  /// Like [#of], but leaves out the message's own fields that are zero or empty.
+  public static ObjectNode ofSetFields(Message message) {
+    ObjectNode object = object();
+    try {
+      // A generated message would test each of its fields by reflection, which takes much longer.
+      DynamicMessage.parseFrom(message.getDescriptorForType(), message.toByteString())
+          .getAllFields()
+          .forEach((field, value) -> put(object, field, value));
+    } catch (InvalidProtocolBufferException e) {
+      throw new IllegalStateException("a message cannot be parsed from its own bytes", e);
+    }
+    return object;
+  }
+
+  private static void put(ObjectNode object, FieldDescriptor field, Object value) {
+    if (field.isMapField()) {
+      ObjectNode map = object.putObject(field.getJsonName());
+      value(value).forEach(entry -> map.set(entry.path("key").asText(), entry.path("value")));
+    } else {
+      object.set(field.getJsonName(), value(value));
+    }
   }
 
   private static JsonNode value(Object value) {
@@ -122,6 +142,8 @@ public final class Json {
     return switch (value) {
       case List<?> list -> nodes.arrayNode().addAll(list.stream().map(Json::value).toList());
       case Timestamp time -> nodes.textNode(Words.instant(time).toString());
+      case DynamicMessage time when time.getDescriptorForType().equals(Timestamp.getDescriptor()) ->
+          value(Timestamp.newBuilder().mergeFrom(time).build());
       case Message message -> of(message);
       case ByteString bytes -> nodes.binaryNode(bytes.toByteArray());
       case Integer number -> nodes.numberNode(number);
@@ -168,15 +190,15 @@ public final class Json {
   /// Also escapes the control characters that JSON allows, because terminals interpret them.
   static String text(JsonNode value, boolean indented) {
     String text = written(value, indented);
-    StringBuilder safe = new StringBuilder(text.length());
+    StringBuilder safe = new StringBuilder();
+    int copied = 0;
     for (int i = 0; i < text.length(); i++) {
       char c = text.charAt(i);
       if (c > '~' && Character.isISOControl(c)) {
-        safe.append("\\u").append(HexFormat.of().toHexDigits(c));
-      } else {
-        safe.append(c);
+        safe.append(text, copied, i).append("\\u").append(HexFormat.of().toHexDigits(c));
+        copied = i + 1;
       }
     }
-    return safe.toString();
+    return copied == 0 ? text : safe.append(text, copied, text.length()).toString();
   }
 }
