@@ -69,6 +69,18 @@ def test_creates_a_queue_once_and_schedules_items(client, queue):
     assert len(client.call("storage/scheduled.list", {"queue_name": queue})["items"]) == 2
 
 
+def test_a_long_list_says_what_is_stored_and_can_be_sent_again_with_its_key(client, queue):
+    items = [NewItem(n) for n in range(2500)]
+    refused = NewItem(1, group="x" * 5000)
+    with pytest.raises(QueratorError, match=r"first 2000 items are stored, .* next ones are not") as failure:
+        client.produce_all(queue, [*items, refused], idempotency_key="k")
+    assert (failure.value.details["stored"], failure.value.outcome) == ("2000", "unknown")
+
+    produced = client.produce_all(queue, items, idempotency_key="k")
+    assert [each.repeated for each in produced] == [True] * 2000 + [False] * 500
+    assert client.queue_stats(queue).waiting == len({each.id for each in produced}) == 2500
+
+
 def test_works_after_fork(client, queue):
     child = multiprocessing.get_context("fork").Process(target=client.produce, args=(queue, 1), daemon=True)
     child.start()
@@ -163,7 +175,7 @@ def test_sends_the_key_and_does_not_show_it():
         (lambda client: client.produce("q", 1, delay="5s"), "delay must"),
         (lambda client: client.produce("q", 1, delay=datetime.fromisoformat("2030-01-01")), "time zone"),
         (lambda client: client.produce_all("q", [{}]), "NewItem"),
-        (lambda client: client.produce_all("q", [NewItem(1)] * 1001), "up to 1000"),
+        (lambda client: client.produce_all("q", [NewItem(1)] * 1000 + [{}]), "NewItem"),
         (lambda client: client.call("../health"), "looks like"),
         (lambda client: client.produce("q", NewItem(1)), "produce_all"),
         (lambda client: client.redrive("dead", limit=0), "limit must"),

@@ -1,7 +1,8 @@
-"""A worker with `prefetch` leases items in advance."""
+"""A busy worker leases items in advance."""
 
 import asyncio
 import threading
+import time
 
 import pytest
 from support import until
@@ -18,6 +19,7 @@ from querator._worker.queue_limits import QueueLimits
 def busy(monkeypatch):
     """Each period counts as busy, and no item is overdue, however slow the machine is."""
     end_period = Prefetch.end_period
+    monkeypatch.setattr(Prefetch, "was_busy", lambda self, _: time.monotonic() >= self._suspended_until)
     monkeypatch.setattr(Prefetch, "end_period", lambda self, _: end_period(self, self._completed + 100))
     monkeypatch.setattr("querator._worker.prefetch._WAIT_SECONDS_MAX", 3600)
 
@@ -30,18 +32,18 @@ def test_the_extra_slots_follow_the_rate_and_only_free_ones_are_taken_back():
     assert changes == [0, 30, 70, -70, -30]
 
 
-def test_processes_prefetch_at_a_lower_rate_while_that_is_allowed():
+def test_processes_prefetch_at_a_lower_rate_while_that_last_attempt():
     prefetch = Prefetch(2, 100, has_processes=True)
     prefetch.end_period(3)
     assert prefetch.lend(0) == 3
-    prefetch.is_allowed = False
+    prefetch.attempt_max = 0
     prefetch.end_period(1000)
     assert prefetch.lend(3) == -3
 
 
 @pytest.mark.parametrize(
     ("settings", "task_attempts", "expected"),
-    [({}, 3, True), ({}, 2, False), ({"max_attempts": 2}, None, False), ({"flow": {"rate": 5}}, 3, False)],
+    [({}, None, 8), ({}, 3, 1), ({}, 1, 0), ({"max_attempts": 2}, None, 0), ({"flow": {"rate": 5}}, 3, 0)],
 )
 def test_default_prefetching_needs_spare_attempts_and_no_limits(
     client, make_tasks, settings, task_attempts, expected
@@ -52,14 +54,14 @@ def test_default_prefetching_needs_spare_attempts_and_no_limits(
     @tasks.task(max_attempts=task_attempts)
     def work() -> None: ...
 
-    async def is_allowed(plan):
+    async def last_attempt(plan):
         connection = AsyncConnection(plan.settings)
         try:
-            return await QueueLimits(connection).allow_prefetch(plan)
+            return await QueueLimits(connection).last_attempt_to_prefetch(plan)
         finally:
             await connection.close()
 
-    assert asyncio.run(is_allowed(tasks.worker()._plan)) == expected
+    assert asyncio.run(last_attempt(tasks.worker()._plan)) == expected
 
 
 def test_runs_no_more_handlers_than_its_concurrency(client, queue, busy):
@@ -75,6 +77,30 @@ def test_runs_no_more_handlers_than_its_concurrency(client, queue, busy):
         proceed.set()
         until(lambda: worker.counts.completed == 30)
     assert (sorted(started), max(running)) == (list(range(30)), 2)
+
+
+def test_a_default_worker_does_not_prefetch_an_item_near_its_last_attempt(client, queue, busy):
+    client.put_queue(queue, max_attempts=3)
+    client.produce(queue, "second attempt")
+    leased = client.call(
+        "queue.lease", {"queue_name": queue, "client_id": "a", "batch_size": 1, "request_timeout": "5s"}
+    )
+    client.produce_all(queue, map(NewItem, range(3)))
+    proceed, attempts = threading.Event(), {}
+
+    def handle(item):
+        attempts[item.payload] = item.attempts
+        proceed.wait(60)
+
+    with Worker(queue, handle, client=client, concurrency=1) as worker:
+        until(lambda: client.queue_stats(queue).leased == 4)
+        retried = {"id": leased["items"][0]["id"], "delay": "0s"}
+        client.call("queue.retry", {"queue_name": queue, "items": [retried]})
+        until(lambda: worker.counts.released == 1)
+        assert client.queue_stats(queue).leased == 3
+        proceed.set()
+        until(lambda: worker.counts.completed == 4)
+    assert attempts == {0: 1, 1: 1, 2: 1, "second attempt": 2}
 
 
 @pytest.mark.parametrize("cause", ["stop", "overdue"])

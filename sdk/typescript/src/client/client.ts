@@ -6,7 +6,6 @@ import { observe } from "../base/telemetry.js";
 import { Connection, type Call } from "../transport/connection.js";
 import { settingsOf, type ClientOptions, type Settings } from "../transport/settings.js";
 import { writeValue } from "../values/stored-values.js";
-import { ITEMS_MAX } from "./batching.js";
 import { readFlow, type Flow } from "./flow-control.js";
 import {
   checkItem,
@@ -112,14 +111,12 @@ export class Client {
   }
 
   /**
-   * Adds up to 1,000 items, in order, all or none. In a queue of several partitions, that holds for each tenant, or each
-   * group without one.
+   * Adds any number of items, in order, with one request for each 1,000. A request stores all its items or none. In a queue
+   * of several partitions, that holds for each tenant, or each group without one. If a later request fails, the error's
+   * `details.stored` says how many items are stored. With an `idempotencyKey`, you can send the whole list again.
    */
   async produceAll<T>(queue: string, items: readonly NewItem<T>[], options: ProduceOptions = {}): Promise<Produced[]> {
     checkOptions("the options of produceAll", options, PRODUCE_OPTIONS);
-    if (items.length > ITEMS_MAX) {
-      throw new RangeError(`one produce takes up to ${ITEMS_MAX} items, not ${items.length}`);
-    }
     return this.#produce(queue, items.map(writeNewItem), options);
   }
 

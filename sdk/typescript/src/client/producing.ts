@@ -1,11 +1,11 @@
 import { Buffer } from "node:buffer";
-import { randomUUID } from "node:crypto";
+import { hash, randomUUID } from "node:crypto";
 import { QueratorError } from "../base/errors.js";
 import type { QueueProduceItem } from "../base/messages.js";
 import { firstSampled, traced, type Carrier } from "../base/trace-context.js";
 import type { Call, Connection } from "../transport/connection.js";
 import { NextKeys } from "../transport/idempotency-keys.js";
-import { Gatherer, type Share } from "./batching.js";
+import { Gatherer, ITEMS_MAX, type Share } from "./batching.js";
 import type { Produced } from "./items.js";
 
 const CALL_BYTES_MAX = 900_000; // nginx takes 1 MiB by default.
@@ -29,6 +29,28 @@ export class Producer {
   ) {}
 
   produce(queue: string, items: QueueProduceItem[], key: string | undefined, trace: Carrier): Promise<Produced[]> {
+    return items.length > ITEMS_MAX ? this.#addInParts(queue, items, key, trace) : this.#add(queue, items, key, trace);
+  }
+
+  async #addInParts(
+    queue: string,
+    items: QueueProduceItem[],
+    key: string | undefined,
+    trace: Carrier,
+  ): Promise<Produced[]> {
+    const produced: Produced[] = [];
+    for (let start = 0; start < items.length; start += ITEMS_MAX) {
+      const ownKey = key && start > 0 ? hash("sha256", `${start}:${key}`) : key;
+      try {
+        produced.push(...(await this.#add(queue, items.slice(start, start + ITEMS_MAX), ownKey, trace)));
+      } catch (error) {
+        throw start > 0 && error instanceof QueratorError ? afterStoring(start, error) : error;
+      }
+    }
+    return produced;
+  }
+
+  #add(queue: string, items: QueueProduceItem[], key: string | undefined, trace: Carrier): Promise<Produced[]> {
     // A repeat under the caller's key must have the same items. These get the trace from the HTTP header.
     if (trace.traceparent && !key) items = items.map((item) => traced(item, trace));
     return this.#gatherer.add(queue, {
@@ -71,4 +93,12 @@ export class Producer {
     let next = 0;
     return shares.map((share) => share.items.map(() => produced(next++)));
   }
+}
+
+/** The error of a list whose first `count` items are stored. */
+function afterStoring(count: number, cause: QueratorError): QueratorError {
+  const others = cause.outcome === "unknown" ? "may or may not be" : "are not";
+  const message = `the first ${count} items are stored, and the next ones ${others}: ${cause.message}`;
+  const details = { ...cause.details, stored: String(count) };
+  return new QueratorError(message, { code: cause.code, outcome: "unknown", details, cause });
 }

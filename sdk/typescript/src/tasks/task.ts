@@ -75,7 +75,7 @@ export class Task<P, R = unknown, PO = Stored<P>, RO = Stored<R>> {
     return (await this.#add([this.#newItem(payload, others)], [payload], { idempotencyKey }))[0]!;
   }
 
-  /** Adds up to 1,000 jobs in one request, as `Client.produceAll` does. */
+  /** Adds any number of jobs, as `Client.produceAll` does. */
   async enqueueAll(jobs: readonly ({ payload: P } & JobOptions)[], options: ProduceOptions = {}): Promise<Job<RO>[]> {
     checkOptions("the options of enqueueAll", options, { idempotencyKey: true });
     const items = jobs.map(({ payload, ...others }) => this.#newItem(payload, others));

@@ -38,8 +38,8 @@ export interface WorkerOptions extends StepRules {
   startTimeoutMs?: number;
   /**
    * How many more items to lease in advance, so that short handlers do not wait for calls: 0 to 1,000. If the process is
-   * killed, each of them loses an attempt. Do not use it for a queue with a `rate` or `maxLeased`. Default: 0.
-   * With `processes`, the default is 32 for each process if no queue has such limits and all jobs have three or more attempts.
+   * killed, each of them loses an attempt. By default, the worker prefetches only items that have two more attempts, and only
+   * if its queues have no `rate` or `maxLeased`. A number skips these checks.
    */
   prefetch?: number;
   /** How long handlers may continue after a stop. Default: 25,000. */
@@ -88,8 +88,7 @@ export const WORKER_OPTIONS: OptionNames<WorkerOptions> = {
   ...STEP_RULES,
 };
 const QUEUES_MAX = 100;
-/** A few processes cannot fill a batch by themselves, and would wait for a commit after every job. */
-const PREFETCH_PER_PROCESS = 32;
+const PREFETCH_PER_HANDLER = 32;
 const CANCEL_GRACE_MS_MAX = 86_400_000;
 
 export function planOf(queues: readonly string[], options: WorkerOptions): Plan {
@@ -107,8 +106,8 @@ export function planOf(queues: readonly string[], options: WorkerOptions): Plan 
   if (!Number.isInteger(concurrency) || concurrency < 1 || concurrency > ITEMS_MAX) {
     throw new RangeError(`concurrency must be a whole number from 1 to ${ITEMS_MAX}, not ${concurrency}`);
   }
-  const prefetchesByDefault = hasProcesses && options.prefetch === undefined;
-  const { prefetch = hasProcesses ? Math.min(PREFETCH_PER_PROCESS * concurrency, ITEMS_MAX) : 0 } = options;
+  const prefetchesByDefault = options.prefetch === undefined;
+  const { prefetch = Math.min(PREFETCH_PER_HANDLER * concurrency, ITEMS_MAX) } = options;
   if (!Number.isInteger(prefetch) || prefetch < 0 || prefetch > ITEMS_MAX) {
     throw new RangeError(`prefetch must be a whole number from 0 to ${ITEMS_MAX}, not ${prefetch}`);
   }

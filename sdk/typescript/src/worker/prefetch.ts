@@ -25,11 +25,21 @@ export class Prefetch {
   #period = 0;
   #handledNow = 0;
   #handledBefore = 0;
+  /** An item in a later attempt must not wait here. */
+  #attemptMax: number;
 
+  /** `readAttemptMax` is called only while the worker is busy. Without it, any item may be prefetched. */
   constructor(
     private readonly plan: Pick<Plan, "concurrency" | "prefetch" | "hasProcesses">,
-    private readonly isAllowed = () => true,
-  ) {}
+    private readonly readAttemptMax?: () => number,
+  ) {
+    this.#attemptMax = readAttemptMax ? 0 : Infinity;
+  }
+
+  /** How many slots the worker cannot use at all, because its queues are not known to allow prefetching. */
+  get forbidden(): number {
+    return this.#attemptMax > 0 ? 0 : this.plan.prefetch;
+  }
 
   /** How many of the slots for prefetched items must stay empty for now. */
   get withheld(): number {
@@ -42,8 +52,9 @@ export class Prefetch {
     }
     const handled = Math.max(this.#handledBefore, this.#handledNow);
     const handledMin = this.plan.hasProcesses ? HANDLED_IN_PROCESSES_MIN : HANDLED_MIN;
-    const allowed = handled < handledMin || now < this.#suspendedUntil || !this.isAllowed() ? 0 : handled;
-    return Math.max(this.plan.prefetch - allowed, 0);
+    if (handled < handledMin || now < this.#suspendedUntil) return this.plan.prefetch;
+    this.#attemptMax = this.readAttemptMax?.() ?? Infinity;
+    return Math.max(this.plan.prefetch - handled, this.forbidden);
   }
 
   /** An item that waits here would use up its tenant's limits and block its group, so such items suspend prefetching. */
@@ -61,7 +72,12 @@ export class Prefetch {
   }
 
   /** Resolves to true once the caller has taken the place of a handler, or to false if its item should be released. */
-  wait(): Promise<boolean> {
+  wait(attempt: number): Promise<boolean> {
+    if (attempt > this.#attemptMax) {
+      // During this pause in prefetching, the item's next lease finds an idle handler.
+      this.#suspendedUntil = Math.max(this.#suspendedUntil, performance.now() + WAIT_MS_MAX);
+      return Promise.resolve(false);
+    }
     this.#timer ??= setTimeout(() => this.#checkOldest(), WAIT_MS_MAX);
     return new Promise((resolve) => this.#waiting.push({ until: performance.now() + WAIT_MS_MAX, resolve }));
   }

@@ -7,7 +7,7 @@ import type { Death, Plan } from "./loop-protocol.js";
 
 const CACHE_MS = 60_000;
 const CALL_MS = 10_000;
-const PREFETCH_ATTEMPTS_MIN = 3;
+const SPARE_ATTEMPTS = 2;
 
 interface Entry {
   until: number;
@@ -37,15 +37,20 @@ export class QueueLimits {
     return { certain: true, blocksGroup: Boolean(group && info.strict_order), values };
   }
 
-  /** A prefetched item counts against its queue's limits, and loses an attempt if the worker is killed. */
-  allowPrefetch(): boolean {
-    const hasSpareAttempts = (limit?: number) => !limit || limit >= PREFETCH_ATTEMPTS_MIN;
-    const allows = ({ max_attempts, flow = {} }: QueueInfo) =>
-      hasSpareAttempts(max_attempts) && !flow.rate && !flow.max_leased && !flow.tenants?.length;
-    return (
-      this.plan.routes.every(({ limits }) => hasSpareAttempts(limits?.maxAttempts)) &&
-      this.plan.queues.map((queue) => this.#entryOf(queue).info).every((info) => info && allows(info))
-    );
+  /**
+   * The highest attempt that may wait for a handler, which is 0 if none may. A prefetched item counts against its queue's
+   * limits, and loses an attempt if the worker is killed.
+   */
+  lastAttemptToPrefetch(): number {
+    const infos = this.plan.queues.map((queue) => this.#entryOf(queue).info);
+    const isLimited = ({ flow = {} }: QueueInfo) =>
+      Boolean(flow.rate) || Boolean(flow.max_leased || flow.tenants?.length);
+    if (infos.some((info) => !info || isLimited(info))) return 0;
+    const limits = [
+      ...infos.map((info) => info?.max_attempts),
+      ...this.plan.routes.map((route) => route.limits?.maxAttempts),
+    ];
+    return Math.max(Math.min(...limits.map((limit) => limit || Infinity)) - SPARE_ATTEMPTS, 0);
   }
 
   #entryOf(queue: string): Entry {

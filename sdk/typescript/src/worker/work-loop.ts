@@ -55,7 +55,7 @@ export class WorkLoop extends Loop {
     const limits = new QueueLimits(plan, connection);
     const dependencies = { connection, keeper, refiller, monitor: this.#monitor, limits, holds };
     this.#deliveries = new Deliveries(plan, dependencies, report, (error) => this.fail(error));
-    this.#prefetch = new Prefetch(plan, () => !plan.prefetchesByDefault || limits.allowPrefetch());
+    this.#prefetch = new Prefetch(plan, plan.prefetchesByDefault ? () => limits.lastAttemptToPrefetch() : undefined);
     this.#intake = new Intake(plan, connection, this.#prefetch, {
       received: (queue, answer, waitedMs) => this.#accept(queue, answer, waitedMs),
       started: () => this.#deliveries.started(),
@@ -133,7 +133,7 @@ export class WorkLoop extends Loop {
   #assign(): void {
     const mayStart = this.#mayStart;
     if (!mayStart) this.#prefetch.releaseAll();
-    while (this.#waiting.length > 0 && (this.#intake.free > 0 || !mayStart)) {
+    while (this.#waiting.length > 0 && (this.#intake.free > this.#prefetch.forbidden || !mayStart)) {
       const group = this.#waiting.shift()!;
       this.spawn(mayStart && this.#isStartable(group[0]!) ? this.#work(group) : this.#release(group));
     }
@@ -157,7 +157,7 @@ export class WorkLoop extends Loop {
     if (refusal) return this.#release(group, refusal);
     this.#intake.free--;
     if (!this.#prefetch.tryEnter(group[0] === this.#isolated)) {
-      const entered = await this.#prefetch.wait();
+      const entered = await this.#prefetch.wait(group[0]!.item.attempts ?? 1);
       if (!entered || !this.#mayStart || !this.#isStartable(group[0]!)) {
         if (entered) this.#prefetch.leave();
         await this.#release(group);

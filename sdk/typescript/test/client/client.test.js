@@ -4,6 +4,26 @@ import { inspect } from "node:util";
 import { Client } from "querator";
 import { nodeTest, refusal, stored, tapped } from "../support.js";
 
+nodeTest("a long list says what is stored, and can be sent again with its key", async ({ client, queue }) => {
+  const [items, options] = [Array.from({ length: 2500 }, (_, payload) => ({ payload })), { idempotencyKey: "k" }];
+
+  const error = await client
+    .produceAll(queue, [...items, { payload: 1, group: "x".repeat(5000) }], options)
+    .catch((each) => each);
+  const produced = await client.produceAll(queue, items, options);
+
+  assert.match(error.message, /^the first 2000 items are stored, and the next ones are not/);
+  assert.deepEqual([error.details.stored, error.outcome], ["2000", "unknown"]);
+  assert.equal(
+    produced.findIndex((each) => !each.repeated),
+    2000,
+  );
+  assert.deepEqual(
+    [(await client.queueStats(queue)).waiting, new Set(produced.map((each) => each.id)).size],
+    [2500, 2500],
+  );
+});
+
 nodeTest("gathers produces in order, and gives each caller its id", async ({ queue }) => {
   const { client, calls } = tapped();
   const produced = await Promise.all(Array.from({ length: 1200 }, (_, n) => client.produce(queue, n)));
@@ -106,7 +126,10 @@ test("refuses bad input before it sends anything", async () => {
   for (const payload of [undefined, new Map(), Promise.resolve()])
     await assert.rejects(client.produce("q", payload), /JSON or bytes/);
   await assert.rejects(client.produce("q", 1, { delayMs: "5s" }), /delayMs must/);
-  await assert.rejects(client.produceAll("q", Array(1001).fill({ payload: 1 })), /up to 1000/);
+  await assert.rejects(
+    client.produceAll("q", [...Array(1000).fill({ payload: 1 }), { payload: new Map() }]),
+    /JSON or bytes/,
+  );
   await assert.rejects(client.call("../health"), /looks like/);
   assert.deepEqual(calls, []);
 });

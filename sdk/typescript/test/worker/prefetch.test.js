@@ -46,7 +46,7 @@ test("the results of child processes wait for half of the waiting items, but not
   const withWaiting = (count, hasProcesses = true) => {
     const prefetch = new Prefetch({ concurrency: 2, prefetch: 100, hasProcesses });
     while (prefetch.tryEnter(false));
-    for (let i = 0; i < count; i++) void prefetch.wait();
+    for (let i = 0; i < count; i++) void prefetch.wait(1);
     return prefetch;
   };
   assert.equal(withWaiting(2).halfStarted(), undefined);
@@ -61,27 +61,31 @@ test("the results of child processes wait for half of the waiting items, but not
   }
 });
 
-test("child processes prefetch by default only where it is harmless", async () => {
+test("a worker prefetches by default only where it is harmless", async () => {
   for (const [info, limits, expected] of [
-    [{ max_attempts: 3 }, {}, true],
-    [{ max_attempts: 2 }, {}, false],
-    [{}, { maxAttempts: 1 }, false],
-    [{ flow: { rate: 500 } }, {}, false],
-    [{ flow: { max_leased: 5 } }, {}, false],
-    [undefined, {}, false],
+    [{}, {}, Infinity],
+    [{ max_attempts: 3 }, {}, 1],
+    [{ max_attempts: 10 }, { maxAttempts: 5 }, 3],
+    [{ max_attempts: 2 }, {}, 0],
+    [{}, { maxAttempts: 1 }, 0],
+    [{ flow: { rate: 500 } }, {}, 0],
+    [{ flow: { max_leased: 5 } }, {}, 0],
+    [undefined, {}, 0],
   ]) {
     const connection = { send: async () => info ?? assert.fail("forbidden") };
     const queues = new QueueLimits({ queues: ["q"], routes: [{ kind: "*", limits }] }, connection);
-    assert.equal(queues.allowPrefetch(), false);
+    assert.equal(queues.lastAttemptToPrefetch(), 0);
     await nextTurn();
-    assert.equal(queues.allowPrefetch(), expected);
+    assert.equal(queues.lastAttemptToPrefetch(), expected);
   }
 });
 
 nodeTest("prefetching keeps the concurrency and the size limit of calls", async ({ client, queue, start, t }) => {
   const numbers = Array.from({ length: 2000 }, (_, number) => number);
-  const items = numbers.map((payload) => ({ payload }));
-  while (items.length > 0) await client.produceAll(queue, items.splice(0, 1000));
+  await client.produceAll(
+    queue,
+    numbers.map((payload) => ({ payload })),
+  );
   stopClock(t);
   const [tap, seen] = [tapped(), []];
   let [running, mostRunning] = [0, 0];
@@ -98,6 +102,37 @@ nodeTest("prefetching keeps the concurrency and the size limit of calls", async 
   assert.deepEqual([seen, mostRunning], [numbers, 10]);
   assert.ok(!tap.calls.some((call) => call.batch_size > 1000));
 });
+
+nodeTest(
+  "a default worker releases an item near its last attempt instead of prefetching it",
+  async ({ client, queue, start, t }) => {
+    await client.putQueue(queue, { maxAttempts: 3 });
+    await client.produce(queue, "second attempt");
+    const { items } = await client.call("queue.lease", {
+      queue_name: queue,
+      client_id: "a",
+      batch_size: 1,
+      request_timeout: "5s",
+    });
+    await client.produceAll(queue, [...Array(200).fill({ payload: "quick" }), ...Array(3).fill({ payload: "slow" })]);
+    stopClock(t);
+    const [gate, attempts] = [Promise.withResolvers(), []];
+    const handle = async (item) => {
+      if (item.payload !== "quick") attempts.push(item.attempts) && (await gate.promise);
+    };
+    const worker = start(handle, { client: tapped().client, concurrency: 1 });
+    const leased = async () => (await client.queueStats(queue)).leased;
+    await until(async () => worker.counts.completed === 200 && (await leased()) === 4);
+
+    await client.call("queue.retry", { queue_name: queue, items: [{ id: items[0].id, delay: "0s" }] });
+
+    await until(() => worker.counts.released === 1);
+    assert.equal(await leased(), 3);
+    gate.resolve();
+    await until(() => worker.counts.completed === 204);
+    assert.deepEqual(attempts, [1, 1, 1, 2]);
+  },
+);
 
 nodeTest("a long poll asks for no more items than the concurrency", async ({ client, queue, start, t }) => {
   await client.produceAll(queue, Array(60).fill({ payload: 1 }));

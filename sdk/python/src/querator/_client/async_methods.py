@@ -1,5 +1,6 @@
 """The methods that both clients have. `./check generate` derives `methods.py` from `async_methods.py`."""
 
+import time
 from collections.abc import Callable, Coroutine, Iterable, Mapping, Sequence
 from datetime import datetime
 from typing import Any, Concatenate, Literal
@@ -26,7 +27,7 @@ from .jobs import (
     reschedule_job,
     signal_job,
 )
-from .producing import Share, prepare
+from .producing import Share, after_storing, prepare
 from .push import Push, write_push
 from .queues import (
     PutResult,
@@ -108,14 +109,25 @@ class AsyncClientMethods:
     async def produce_all(
         self, queue: str, items: Iterable[NewItem], *, idempotency_key: str | None = None
     ) -> list[Produced]:
-        """Adds up to 1,000 items, in order, all or none.
+        """Adds any number of items, in order, with one request for each 1,000.
 
-        In a queue of several partitions, that holds for each tenant, or each group without one.
+        A request stores all its items or none. In a queue of several partitions, that holds for each tenant,
+        or each group without one. If a later request fails, the error's `details["stored"]` says how many
+        items are stored. With an `idempotency_key`, you can send the whole list again.
         """
         if not (items := list(items)):
             return []
         with Telemetry(self._settings.urls[0], queue).send(len(items)) as trace:
-            return await self._send(prepare(queue, items, idempotency_key, trace, self._settings.timeout))
+            produced: list[Produced] = []
+            for share in prepare(queue, items, idempotency_key, trace):
+                share.deadline = time.monotonic() + self._settings.timeout
+                try:
+                    produced += await self._send(share)
+                except QueratorError as error:
+                    if produced:
+                        raise after_storing(len(produced), error) from error
+                    raise
+            return produced
 
     async def put_queue(
         self,

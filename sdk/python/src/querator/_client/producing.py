@@ -1,5 +1,6 @@
 """Turns the produces of many callers into few calls."""
 
+import hashlib
 import itertools
 import json
 import time
@@ -28,7 +29,8 @@ class Share:
     size: int
     key: str | None
     traceparent: str
-    deadline: float
+    deadline: float = 0
+    """It is set when the share is sent."""
 
 
 def require_queue_name(queue: object) -> None:
@@ -36,11 +38,12 @@ def require_queue_name(queue: object) -> None:
         raise TypeError(f"queue must be a name, not {type(queue).__name__}")
 
 
-def prepare(queue: str, items: Sequence[NewItem], key: str | None, trace: Carrier, timeout: float) -> Share:
-    """Encodes in the caller's thread, so that what cannot be sent fails no other caller."""
+def prepare(queue: str, items: Sequence[NewItem], key: str | None, trace: Carrier) -> list[Share]:
+    """Returns a share for each 1,000 items.
+
+    It encodes in the caller's thread, so that what cannot be sent fails no other caller.
+    """
     require_queue_name(queue)
-    if len(items) > ITEMS_MAX:
-        raise ValueError(f"one produce takes up to {ITEMS_MAX} items, not {len(items)}")
     if key == "":
         raise ValueError("idempotency_key must not be empty; leave it out to get a random one")
     written = [write_item(item, queue) for item in items]
@@ -48,8 +51,19 @@ def prepare(queue: str, items: Sequence[NewItem], key: str | None, trace: Carrie
     if trace and key is None:
         for fields in written:
             fields["headers"] = traced(fields.get("headers", {}), trace)
-    size = len(_serialise(written).encode())
-    return Share(queue, written, size, key, trace.get("traceparent", ""), time.monotonic() + timeout)
+    shares, traceparent = [], trace.get("traceparent", "")
+    for start in range(0, len(written), ITEMS_MAX):
+        part = written[start : start + ITEMS_MAX]
+        own_key = hashlib.sha256(f"{start}:{key}".encode()).hexdigest() if key and start else key
+        shares.append(Share(queue, part, len(_serialise(part).encode()), own_key, traceparent))
+    return shares
+
+
+def after_storing(count: int, error: QueratorError) -> QueratorError:
+    """The error of a list whose first `count` items are stored."""
+    others = "may or may not be" if error.outcome == "unknown" else "are not"
+    message = f"the first {count} items are stored, and the next ones {others}: {error}"
+    return QueratorError(message, error.code, "unknown", {**error.details, "stored": str(count)})
 
 
 def traced(headers: Carrier, trace: Carrier) -> Carrier:

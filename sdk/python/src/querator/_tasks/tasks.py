@@ -227,7 +227,7 @@ class Tasks:
     def enqueue_all[R](
         self, items: Iterable[TaskItem[R]], *, idempotency_key: str | None = None
     ) -> list[Job[R]]:
-        """Adds up to 1,000 jobs in one request: `tasks.enqueue_all(invoice.item(n) for n in orders)`."""
+        """Adds jobs as `produce_all` does: `tasks.enqueue_all(invoice.item(n) for n in orders)`."""
         refuse_enqueue_in_atomic()
         items, client = self._own(items), self.client
         try:
@@ -265,7 +265,7 @@ class Tasks:
         trace: TraceMode = "parent",
         stack_traces: bool = True,
         unknown_kind_delay: Duration = 30,
-        prefetch: int = 0,
+        prefetch: int | None = None,
         cancel_grace: Duration = 5,
         health: int | str | None = None,
         in_transaction: Callable[[], bool] | None = None,

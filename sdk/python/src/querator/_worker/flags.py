@@ -10,17 +10,16 @@ from typing import Any
 from .._base.durations import positive_seconds, seconds
 from .._client.batching import ITEMS_MAX
 from .health import health_address
-from .options import Plan, ProcessPlan, require_batch_options
+from .options import ProcessPlan, checked_prefetch, require_batch_options
 from .worker import Worker
 
 _UNITS = {"b": 1, "kb": 10**3, "mb": 10**6, "gb": 10**9, "kib": 2**10, "mib": 2**20, "gib": 2**30}
 _MEMORY_BYTES_MIN = 10**7
-_PREFETCH_PER_PROCESS = 64
 
 
 def add_flags(parser: argparse.ArgumentParser) -> None:
     add = parser.add_argument
-    add("--prefetch", type=int, help="jobs to lease in advance (default: 0, or automatic with --processes)")
+    add("--prefetch", type=int, help="jobs to lease in advance (default: automatic)")
     add("--processes", type=int, metavar="N", help="run the jobs in N child processes instead of threads")
     add("--max-jobs-per-process", type=int, metavar="N", help="replace a process after N jobs")
     add(
@@ -62,20 +61,10 @@ def apply_flags(worker: Worker, flags: Mapping[str, Any], loader: str, *argument
         raise ValueError("--max-jobs-per-process and --max-memory-per-process need --processes")
     elif timeout is not None:
         raise ValueError("--start-timeout needs --processes")
-    plan = _with_prefetch(plan, flags["prefetch"])
+    if flags["prefetch"] is not None:
+        plan = replace(plan, prefetch=checked_prefetch(flags["prefetch"]))
     require_batch_options(plan)
     worker._plan = plan
-
-
-def _with_prefetch(plan: Plan, prefetch: int | None) -> Plan:
-    if prefetch is not None:
-        if not 0 <= prefetch <= ITEMS_MAX:
-            raise ValueError(f"prefetch must be from 0 to {ITEMS_MAX}, not {prefetch}")
-        return replace(plan, prefetch=prefetch)
-    if plan.prefetch or not plan.processes:
-        return plan
-    automatic = min(_PREFETCH_PER_PROCESS * plan.concurrency, ITEMS_MAX)
-    return replace(plan, prefetch=automatic, prefetches_by_default=True)
 
 
 def _require_valid(count: int, jobs: int | None, concurrency: int | None) -> None:

@@ -5,10 +5,13 @@ from dataclasses import dataclass, field
 from typing import TYPE_CHECKING
 
 from .._base.telemetry import Telemetry
+from .._client.batching import ITEMS_MAX
 from .._transport.settings import Settings
 
 if TYPE_CHECKING:
     from .._tasks.declaration import Declaration
+
+_PREFETCH_PER_HANDLER = 64
 
 
 @dataclass(frozen=True)
@@ -32,16 +35,27 @@ class Plan:
     grace: float
     max_runtime: float | None
     stack_traces: bool
-    prefetch: int
+    prefetch: int | None
+    """Without a number, the worker prefetches only where its queues' limits allow it."""
     cancel_grace: float
     health: tuple[str, int] | None
     processes: ProcessPlan | None = None
-    prefetches_by_default: bool = False
-    """The user has not asked for prefetching, so it applies only where the queues' limits allow it."""
     declarations: list[Declaration] = field(default_factory=list)
     batch_size: int = 0
     """It is 0 unless the handlers take batches."""
     batch_wait: float = 0
+
+    @property
+    def prefetch_max(self) -> int:
+        if self.prefetch is not None:
+            return self.prefetch
+        return 0 if self.batch_size else min(_PREFETCH_PER_HANDLER * self.concurrency, ITEMS_MAX)
+
+
+def checked_prefetch(prefetch: int | None) -> int | None:
+    if prefetch is not None and (type(prefetch) is not int or not 0 <= prefetch <= ITEMS_MAX):
+        raise ValueError(f"prefetch must be from 0 to {ITEMS_MAX}, not {prefetch!r}")
+    return prefetch
 
 
 def require_batch_options(plan: Plan) -> None:

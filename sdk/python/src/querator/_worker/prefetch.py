@@ -24,7 +24,8 @@ class Prefetch:
     """
 
     def __init__(self, concurrency: int, slots_max: int, has_processes: bool = False) -> None:
-        self.is_allowed = True
+        self.attempt_max = math.inf
+        """An item in a later attempt must not wait for a handler."""
         self._completed_min = _COMPLETED_IN_PROCESSES_MIN if has_processes else _COMPLETED_MIN
         self.lent = 0
         self._slots_max = slots_max
@@ -44,25 +45,36 @@ class Prefetch:
         self.lent += change
         return change
 
+    def was_busy(self, completed: int) -> bool:
+        """Whether the period that ends with this total of completed items calls for prefetching."""
+        return (
+            completed - self._completed >= self._completed_min and time.monotonic() >= self._suspended_until
+        )
+
     def end_period(self, completed: int) -> None:
         """Takes the worker's total of completed items."""
-        now, recent, self._completed = time.monotonic(), completed - self._completed, completed
-        self._recent = recent
-        is_busy = self.is_allowed and recent >= self._completed_min and now >= self._suspended_until
-        self._wanted = min(recent, self._slots_max) if is_busy else 0
-        if self._line and now - self._line[0][0] >= _WAIT_SECONDS_MAX:
+        is_wanted = self.attempt_max > 0 and self.was_busy(completed)
+        self._recent, self._completed = completed - self._completed, completed
+        self._wanted = min(self._recent, self._slots_max) if is_wanted else 0
+        if self._line and time.monotonic() - self._line[0][0] >= _WAIT_SECONDS_MAX:
             self.dismiss_all()  # Newer items must not overtake the overdue one.
 
     def inspect(self, leases: list[Lease]) -> None:
         """Suspends prefetching if a waiting item would use up its tenant's limits or block its group."""
         if self._slots_max and any(each.item.tenant or each.item.group for each in leases):
-            self._wanted, self._suspended_until = 0, time.monotonic() + _SUSPENSION_SECONDS
+            self._suspend(_SUSPENSION_SECONDS)
+
+    def _suspend(self, seconds: float) -> None:
+        self._wanted, self._suspended_until = 0, max(self._suspended_until, time.monotonic() + seconds)
 
     async def take_handler(self, lease: Lease) -> bool:
         """Waits until a handler is idle. Returns false if the item must be released instead."""
         if self._idle_handlers > 0:
             self._idle_handlers -= 1
             return True
+        if lease.item.attempts > self.attempt_max:
+            self._suspend(_WAIT_SECONDS_MAX)  # The item's next lease then finds an idle handler.
+            return False
         admitted: asyncio.Future[bool] = lease.loop.create_future()
         self._line.append((time.monotonic(), admitted))
         return await admitted

@@ -1,6 +1,7 @@
 """Decides what depends on the limits of a worker's queues."""
 
 import asyncio
+import math
 import time
 from typing import Any
 
@@ -12,7 +13,7 @@ from .options import Plan
 
 _AGE_SECONDS_MAX = 60
 _CALL_SECONDS = 2
-_PREFETCH_ATTEMPTS_MIN = 3
+_SPARE_ATTEMPTS = 2
 
 
 class QueueLimits:
@@ -35,15 +36,18 @@ class QueueLimits:
             return None, False
         return int(info.get("max_attempts", 0)) if info.get("count_retries") else 0, blocks_group
 
-    async def allow_prefetch(self, plan: Plan) -> bool:
-        """A prefetched item counts against its queue's limits, and loses an attempt if its worker dies."""
+    async def last_attempt_to_prefetch(self, plan: Plan) -> float:
+        """Returns the highest attempt that may wait for a handler, which is 0 if none may.
+
+        A prefetched item counts against its queue's limits, and loses an attempt if its worker dies.
+        """
         attempts = [limit for each in plan.declarations for limit in each.max_attempts.values()]
         for each in plan.queues:
             info = await self._info(each.queue)
             if info is None or any(map(info.get("flow", {}).get, ("rate", "max_leased", "tenants"))):
-                return False
+                return 0
             attempts.append(info.get("max_attempts", 0))
-        return not any(0 < limit < _PREFETCH_ATTEMPTS_MIN for limit in attempts)
+        return max(min(filter(None, attempts), default=math.inf) - _SPARE_ATTEMPTS, 0)
 
     async def _info(self, queue: str) -> Json | None:
         return (await self.settings(queue)).get("info")

@@ -69,7 +69,7 @@ class WorkLoop:
         """When each began."""
         self._items: set[asyncio.Task[None]] = set()
         self._free = plan.concurrency
-        self._prefetch = Prefetch(plan.concurrency, plan.prefetch, bool(plan.processes))
+        self._prefetch = Prefetch(plan.concurrency, plan.prefetch_max, bool(plan.processes))
         self._waiting: deque[deque[Lease]] = deque()
         """Items without a slot: at most one for each queue, or those that replace just completed items."""
         self._changed = asyncio.Event()
@@ -96,7 +96,7 @@ class WorkLoop:
     async def run(self, health: HealthServer | None) -> None:
         probes = health and await health.start(self._problem)
         self._spawn(self._check_regularly())
-        if self._plan.prefetch:
+        if self._plan.prefetch_max:
             self._spawn(self._adapt_prefetch())
         try:
             if self._plan.declarations:
@@ -147,9 +147,10 @@ class WorkLoop:
     async def _adapt_prefetch(self) -> None:
         while True:
             await asyncio.sleep(PERIOD_SECONDS)
-            if self._plan.prefetches_by_default and self._counts["complete"]:
-                self._prefetch.is_allowed = await self._limits.allow_prefetch(self._plan)
-            self._prefetch.end_period(self._counts["complete"])
+            completed = self._counts["complete"]
+            if self._plan.prefetch is None and self._prefetch.was_busy(completed):
+                self._prefetch.attempt_max = await self._limits.last_attempt_to_prefetch(self._plan)
+            self._prefetch.end_period(completed)
             self._changed.set()
 
     async def _declare(self) -> None:

@@ -19,7 +19,7 @@ from .._steps.policy import Policy
 from .handler_runner import ThreadRunner
 from .handlers import NEEDS_BATCH_SIZE, AnyHandler, Handlers, Middleware
 from .health import HealthServer, health_address
-from .options import Plan, require_batch_options
+from .options import Plan, checked_prefetch, require_batch_options
 from .stop_signals import repeat_seconds_left, stopped_by_signals
 from .work_loop import WorkLoop
 
@@ -62,7 +62,7 @@ class Worker:
         trace: TraceMode = "parent",
         stack_traces: bool = True,
         unknown_kind_delay: Duration = 30,
-        prefetch: int = 0,
+        prefetch: int | None = None,
         cancel_grace: Duration = 5,
         health: int | str | None = None,
         in_transaction: Callable[[], bool] | None = None,
@@ -91,7 +91,8 @@ class Worker:
         - `unknown_kind_delay`: how long an item waits if it has no handler, or if its values do not fit the
           code. It uses no attempt, so it survives a rolling deploy.
         - `prefetch`: how many items a busy worker may lease in advance, up to 1,000. In a crash, each loses
-          an attempt. Leave it at 0 for a queue with a rate or concurrency limit.
+          an attempt. By default, the worker prefetches only items that have two more attempts, and only if
+          its queues have no rate or concurrency limit. A number skips these checks.
         - `cancel_grace`: how long a cancelled handler has to end. After that, it is logged as stuck, or its
           process is killed if you run the worker with `python -m querator module:worker --processes 4`.
         - `health`: a port or `"host:port"` on which to serve `/health/live` and `/health/ready`.
@@ -106,8 +107,6 @@ class Worker:
         names = _queue_names(queue)
         if not isinstance(concurrency, int) or not 1 <= concurrency <= ITEMS_MAX:
             raise ValueError(f"concurrency must be from 1 to {ITEMS_MAX}, not {concurrency!r}")
-        if type(prefetch) is not int or not 0 <= prefetch <= ITEMS_MAX:
-            raise ValueError(f"prefetch must be from 0 to {ITEMS_MAX}, not {prefetch!r}")
         if trace not in ("parent", "link"):
             raise ValueError(f"trace must be 'parent' or 'link', not {trace!r}")
         settings = (client or Client())._settings
@@ -121,7 +120,7 @@ class Worker:
             seconds("grace", grace),
             limit,
             stack_traces,
-            prefetch,
+            checked_prefetch(prefetch),
             seconds("cancel_grace", cancel_grace),
             None if health is None else health_address(health),
             batch_size=_checked_batch_size(batch_size),

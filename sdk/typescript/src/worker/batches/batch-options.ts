@@ -39,7 +39,7 @@ export function batchPlanOf(queues: readonly string[], options: BatchWorkerOptio
   }
   delete others.schema;
   refuseSingleItemOptions(others);
-  return { ...planOf(queues, others), batches: { size, waitMs } };
+  return { ...planOf(queues, { ...others, prefetch: 0 }), batches: { size, waitMs } };
 }
 
 function refuseSingleItemOptions(options: WorkerOptions): void {

@@ -59,6 +59,22 @@ public final class QueratorException extends RuntimeException {
         cause.unreachable);
   }
 
+  /// Returns the failure of a list whose first `count` items were stored before this call failed.
+  public QueratorException afterStoring(int count) {
+    Map<String, String> more = new LinkedHashMap<>(details);
+    more.put("stored", Integer.toString(count));
+    String others = outcome == Outcome.UNKNOWN ? "may or may not be" : "are not";
+    String message =
+        "the first "
+            + count
+            + " items are stored, and the next ones "
+            + others
+            + ": "
+            + getMessage();
+    return new QueratorException(
+        new Answer(code, message, more, fromNode), Outcome.UNKNOWN, this, unreachable);
+  }
+
   /// The HTTP status of the last response, or [#NO_ANSWER] if there was none. Nodes use the codes
   /// of [ReplyCode], but a proxy may send any status.
   public int code() {

@@ -13,10 +13,7 @@ import io.querator.client.Call;
 import io.querator.client.GoDuration;
 import io.querator.client.Limits;
 import io.querator.client.QueratorException;
-import io.querator.client.message.QueueFlow;
-import io.querator.client.message.QueueInfo;
 import io.querator.client.message.QueueStatsRequest;
-import io.querator.client.message.QueuesInfoRequest;
 import io.querator.client.work.Codec;
 import io.querator.client.work.GiveBack;
 import io.querator.client.work.Item;
@@ -33,8 +30,6 @@ import picocli.CommandLine.Parameters;
 
 /// Runs a [Job] for each item of a queue.
 abstract class WorkerCommand extends NodeCommand {
-  private static final int PREFETCH = 200;
-  private static final int PREFETCH_ATTEMPTS_MIN = 3;
   private static final Duration LOOK = Duration.ofMillis(200);
   private static final Duration LOOK_TIMEOUT = Duration.ofSeconds(2);
 
@@ -82,11 +77,7 @@ abstract class WorkerCommand extends NodeCommand {
       names = "--prefetch",
       paramLabel = "N",
       description =
-          "how many items to prefetch while over 100 jobs finish per second; default: "
-              + PREFETCH
-              + ", or 0 unless the queue is known to allow "
-              + PREFETCH_ATTEMPTS_MIN
-              + " attempts and to have no limits")
+          "how many items to prefetch while over 100 jobs finish per second; default: automatic")
   private @Nullable Integer prefetch;
 
   @Option(
@@ -168,37 +159,10 @@ abstract class WorkerCommand extends NodeCommand {
       // Without queue.stats, the worker could not tell an empty queue from one whose items wait.
       client().stats(statsRequest());
     }
-    return builder.prefetch(
-        prefetch == null
-            ? safePrefetch()
-            : NumberArgument.within("--prefetch", prefetch, 0, Limits.LEASE_ITEMS_MAX));
-  }
-
-  /// Returns 0 where prefetching could do harm. If the process is killed, each prefetched item
-  /// loses an attempt, and `--max-items` would count items that are released unprocessed.
-  /// Prefetched items also use up a concurrency limit, and can start faster than a rate limit
-  /// allows.
-  private int safePrefetch() {
-    if (maxItems != null) {
-      return 0;
+    if (prefetch != null) {
+      builder.prefetch(NumberArgument.within("--prefetch", prefetch, 0, Limits.LEASE_ITEMS_MAX));
     }
-    try {
-      QueueInfo info =
-          client()
-              .call(
-                  Call.QUEUES_INFO,
-                  QueuesInfoRequest.newBuilder().setQueueName(queue).build(),
-                  LOOK_TIMEOUT);
-      QueueFlow flow = info.getFlow();
-      if (flow.getMaxLeased() > 0 || flow.getRate() > 0 || flow.getTenantsCount() > 0) {
-        return 0;
-      }
-      int attempts = info.getMaxAttempts();
-      return attempts == 0 || attempts >= PREFETCH_ATTEMPTS_MIN ? PREFETCH : 0;
-    } catch (QueratorException e) {
-      // Either the key may only consume, or the worker will hit the same error and report it.
-      return 0;
-    }
+    return builder;
   }
 
   private Summary run(Worker worker, CompletableFuture<Void> stopped) throws InterruptedException {

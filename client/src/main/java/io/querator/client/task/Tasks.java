@@ -57,7 +57,7 @@ public final class Tasks implements AutoCloseable {
     return enqueueAll(task, List.of(payload)).get(0);
   }
 
-  /// Enqueues up to 1,000 jobs in one request. See [Producer#produceAll].
+  /// Enqueues any number of jobs. See [Producer#produceAll].
   public <P extends Record, R> List<Job<R>> enqueueAll(Task<P, R> task, List<P> payloads) {
     return enqueueAll((ObjectTask<P, R>) task, payloads);
   }

@@ -138,7 +138,7 @@ public final class FakeQueue implements Producer {
   @Override
   public List<Produced> produceAll(List<NewItem> given) {
     synchronized (jobs) {
-      return jobs.queue(name).produce(given, NewItem.keyOf(given));
+      return LongLists.produce(given, jobs.queue(name)::produce);
     }
   }
 

@@ -59,12 +59,13 @@ final class GatheringProducer implements Producer {
       throw new IllegalStateException(
           "the producer's thread cannot wait for itself; use produceAsync() here");
     }
-    if (items.isEmpty()) {
-      return List.of();
-    }
+    return LongLists.produce(items, this::produceInOneCall);
+  }
+
+  private List<Produced> produceInOneCall(List<NewItem> items, String key) {
     CountDownLatch awake = new CountDownLatch(1);
     try {
-      return submit(items, awake).get();
+      return submit(items, key, awake).get();
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
       throw new QueratorException(
@@ -80,7 +81,8 @@ final class GatheringProducer implements Producer {
 
   @Override
   public CompletableFuture<Produced> produceAsync(NewItem item) {
-    CompletableFuture<List<Produced>> answer = submit(List.of(item), new CountDownLatch(0));
+    CompletableFuture<List<Produced>> answer =
+        submit(List.of(item), NewItem.keyOf(List.of(item)), new CountDownLatch(0));
     var _ = answer.whenComplete((_, failure) -> logFirstFailure(failure));
     return answer.thenApply(produced -> produced.get(0));
   }
@@ -92,8 +94,8 @@ final class GatheringProducer implements Producer {
     }
   }
 
-  private CompletableFuture<List<Produced>> submit(List<NewItem> items, CountDownLatch awake) {
-    String key = NewItem.keyOf(items);
+  private CompletableFuture<List<Produced>> submit(
+      List<NewItem> items, String key, CountDownLatch awake) {
     Telemetry.Operation send = telemetry.send(items.size());
     List<QueueProduceItem> messages = new ArrayList<>(items.size());
     for (NewItem item : items) {

@@ -30,35 +30,38 @@ public interface Handler<T> extends Serializable {
   static <T> Handler<T> withMaxAttempts(int attempts, Handler<T> handler) {
     DroppedWork.refuse(handler);
     Ranges.check("maxAttempts", attempts, 1, Limits.QUEUE_MAX_ATTEMPTS_MAX);
-    return item -> {
-      if (item.attempts() > attempts) {
-        // The last attempt has crashed its worker, or has run too long.
-        String cause =
-            item.failures().isEmpty() ? item.error() : item.failures().getLast().getError();
-        throw new Reject(
-            "all "
-                + attempts
-                + " attempts are used up"
-                + (item.error().isEmpty() ? "" : ": " + cause));
-      }
-      try {
-        item.attempt().revealErrors(() -> handler.handle(item));
-      } catch (Exception | Error e) {
-        if (item.attempts() < attempts || e instanceof Attempt.Unwind) {
-          throw e;
-        }
-        Throwable thrown = Throwables.normalize(e);
-        if (thrown instanceof GiveBack giveBack) {
-          throw giveBack;
-        }
-        if (!(thrown instanceof Verdict) && item.cancellation().isEmpty()) {
-          Log.handlerFailed(item, thrown);
-        }
-        // Which steps a redrive repeats depends on the handler's error, and not on this rejection.
-        item.attempt().conclude(e);
-        throw Reject.insteadOf(thrown);
-      }
-    };
+    return new AttemptLimit<>(
+        Math.min(attempts, AttemptLimit.of(handler)),
+        item -> {
+          if (item.attempts() > attempts) {
+            // The last attempt has crashed its worker, or has run too long.
+            String cause =
+                item.failures().isEmpty() ? item.error() : item.failures().getLast().getError();
+            throw new Reject(
+                "all "
+                    + attempts
+                    + " attempts are used up"
+                    + (item.error().isEmpty() ? "" : ": " + cause));
+          }
+          try {
+            item.attempt().revealErrors(() -> handler.handle(item));
+          } catch (Exception | Error e) {
+            if (item.attempts() < attempts || e instanceof Attempt.Unwind) {
+              throw e;
+            }
+            Throwable thrown = Throwables.normalize(e);
+            if (thrown instanceof GiveBack giveBack) {
+              throw giveBack;
+            }
+            if (!(thrown instanceof Verdict) && item.cancellation().isEmpty()) {
+              Log.handlerFailed(item, thrown);
+            }
+            // Which steps a redrive repeats depends on the handler's error, and not on this
+            // rejection.
+            item.attempt().conclude(e);
+            throw Reject.insteadOf(thrown);
+          }
+        });
   }
 
   /// Returns a handler that retries an item only after one of these exceptions, and rejects it
@@ -66,21 +69,23 @@ public interface Handler<T> extends Serializable {
   static <T> Handler<T> retryingOn(List<Class<? extends Throwable>> types, Handler<T> handler) {
     DroppedWork.refuse(handler);
     List<Class<? extends Throwable>> retried = List.copyOf(types);
-    return item -> {
-      try {
-        item.attempt().revealErrors(() -> handler.handle(item));
-      } catch (Exception | Error e) {
-        Throwable thrown = Throwables.normalize(e);
-        if (thrown instanceof Verdict
-            || thrown instanceof Attempt.Unwind
-            || item.attempt().isBroken()
-            || isListed(retried, e, thrown)) {
-          throw e;
-        }
-        item.attempt().conclude(e);
-        throw Reject.insteadOf(thrown);
-      }
-    };
+    return new AttemptLimit<>(
+        AttemptLimit.of(handler),
+        item -> {
+          try {
+            item.attempt().revealErrors(() -> handler.handle(item));
+          } catch (Exception | Error e) {
+            Throwable thrown = Throwables.normalize(e);
+            if (thrown instanceof Verdict
+                || thrown instanceof Attempt.Unwind
+                || item.attempt().isBroken()
+                || isListed(retried, e, thrown)) {
+              throw e;
+            }
+            item.attempt().conclude(e);
+            throw Reject.insteadOf(thrown);
+          }
+        });
   }
 
   private static boolean isListed(

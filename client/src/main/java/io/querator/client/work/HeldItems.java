@@ -39,8 +39,10 @@ final class HeldItems implements Holder {
     this.mailbox = mailbox;
     this.queues = queues;
     this.settings = settings;
-    this.prefetch =
-        new Prefetch(mailbox, settings.polling().prefetch(), settings.patience().slotWait());
+    WorkerSettings.Prefetching wanted = settings.polling().prefetching();
+    PrefetchRule rule =
+        wanted.byDefault() ? new PrefetchRule(mailbox, queues, wanted.handlersAttempts()) : null;
+    this.prefetch = new Prefetch(mailbox, wanted.itemsMax(), rule, settings.patience().slotWait());
     this.handlers = new RunningHandlers(mailbox, settings);
     this.tally = tally;
     this.holds = new Holds(mailbox);
@@ -119,8 +121,15 @@ final class HeldItems implements Holder {
         taken.add(held);
       }
     }
-    followers.lineUp(taken).forEach(this::admit);
+    List<Held> admitted = followers.lineUp(taken);
+    admitted.forEach(this::admit);
     startHandlers();
+    for (Held held : admitted) {
+      if (held.prefetched && held.ending == null && prefetch.refuses(held)) {
+        giveBack(held);
+        passedOver.add(held.item.queue());
+      }
+    }
   }
 
   /// The item may have crashed its last worker. Another crash must not cost other items an attempt,
@@ -268,7 +277,7 @@ final class HeldItems implements Holder {
 
   private void releaseOverdue() {
     List<Held> released = prefetch.releaseAll();
-    if (settings.polling().prefetch() == 0) {
+    if (!prefetch.isOn()) {
       displaced += released.size();
       released.forEach(held -> passedOver.add(held.item.queue()));
     }

@@ -253,9 +253,8 @@ public final class NewItem {
 
   /// The key of items that are produced together; empty if they have none.
   ///
-  /// @throws IllegalArgumentException if they cannot share a call
+  /// @throws IllegalArgumentException if their keys differ
   static String keyOf(List<NewItem> items) {
-    Ranges.check("the number of items", items.size(), 0, Limits.PRODUCE_ITEMS_MAX);
     String key = items.isEmpty() ? "" : items.get(0).key;
     for (NewItem item : items) {
       if (!item.key.equals(key)) {

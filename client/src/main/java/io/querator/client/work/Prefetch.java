@@ -4,6 +4,8 @@ import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.List;
+import java.util.function.IntSupplier;
+import org.jspecify.annotations.Nullable;
 
 /// The leased items that wait for a handler. Their limit adapts to the number of items that were
 /// recently completed in one [#PERIOD]. Owned by the [WorkLoop].
@@ -24,30 +26,53 @@ final class Prefetch {
 
   private final Mailbox mailbox;
   private final int itemsMax;
-  private final Duration waitMax;
+  private final @Nullable IntSupplier rule;
+  private final Duration slotWait;
   private final Deque<Waiting> waiting = new ArrayDeque<>();
   private long period;
   private long suspendedUntil;
   private int completedNow;
   private int completedBefore;
 
-  Prefetch(Mailbox mailbox, int itemsMax) {
-    this(mailbox, itemsMax, WAIT_MAX);
-  }
+  /// An item in a later attempt must not be prefetched.
+  private int attemptMax;
 
+  /// @param rule supplies the highest attempt to prefetch, and is asked only while the worker is
+  ///   busy. Without it, any item may be prefetched
   /// @param slotWait how long an item waits in a worker that does not prefetch. That happens if an
   ///   idle queue has delivered the item while no slot was free
-  Prefetch(Mailbox mailbox, int itemsMax, Duration slotWait) {
-    this.waitMax = itemsMax > 0 ? WAIT_MAX : slotWait;
+  Prefetch(Mailbox mailbox, int itemsMax, @Nullable IntSupplier rule, Duration slotWait) {
     this.mailbox = mailbox;
     this.itemsMax = itemsMax;
+    this.rule = rule;
+    this.slotWait = slotWait;
+    this.attemptMax = rule == null ? Integer.MAX_VALUE : 0;
+  }
+
+  /// Whether the worker is known to be allowed to prefetch.
+  boolean isOn() {
+    return itemsMax > 0 && attemptMax > 0;
   }
 
   int slots(long now) {
     advance(now);
-    return completedBefore < COMPLETED_MIN || now < suspendedUntil
-        ? 0
-        : Math.min(completedBefore, itemsMax);
+    if (itemsMax == 0 || completedBefore < COMPLETED_MIN || now < suspendedUntil) {
+      return 0;
+    }
+    if (rule != null) {
+      attemptMax = rule.getAsInt();
+    }
+    return isOn() ? Math.min(completedBefore, itemsMax) : 0;
+  }
+
+  /// Whether an item is too near its last attempt to wait here. If so, prefetching pauses, so that
+  /// the item's next lease finds an idle handler.
+  boolean refuses(Held held) {
+    if (!isOn() || held.item.attempts() <= attemptMax) {
+      return false;
+    }
+    suspendedUntil = Math.max(suspendedUntil, mailbox.after(WAIT_MAX));
+    return true;
   }
 
   void countCompleted(long now) {
@@ -69,7 +94,7 @@ final class Prefetch {
       suspendedUntil = mailbox.after(SUSPENSION);
     }
     held.prefetched = true;
-    waiting.add(new Waiting(held, mailbox.after(waitMax)));
+    waiting.add(new Waiting(held, mailbox.after(isOn() ? WAIT_MAX : slotWait)));
   }
 
   boolean isEmpty() {
@@ -78,7 +103,7 @@ final class Prefetch {
 
   /// Whether completes can be delayed: handlers have more items, and no group or tenant is blocked.
   boolean allowsGathering() {
-    return itemsMax > 0 && !isEmpty() && mailbox.now() >= suspendedUntil;
+    return isOn() && !isEmpty() && mailbox.now() >= suspendedUntil;
   }
 
   Held takeOldest() {

@@ -45,8 +45,12 @@ public interface Producer extends AutoCloseable {
     return produceAll(List.of(item)).get(0);
   }
 
-  /// Like [#produce], but stores up to 1,000 items atomically. In a queue with several partitions,
-  /// this is atomic for each tenant, or each group without a tenant, but not for the whole list.
+  /// Like [#produce], for any number of items, with one request for each 1,000.
+  ///
+  /// A request stores all its items or none. In a queue with several partitions, that holds for
+  /// each tenant, or each group without a tenant. If a later request fails, the exception's detail
+  /// `stored` says how many items are stored. If the items have an idempotency key, you can send
+  /// the whole list again.
   List<Produced> produceAll(List<NewItem> items);
 
   /// Like [#produce], but does not wait for the response. Callbacks of the future run on the

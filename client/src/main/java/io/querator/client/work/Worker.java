@@ -260,6 +260,8 @@ public final class Worker implements AutoCloseable {
     /// How long leased items wait for a slot. Only tests change it.
     Duration slotWait = Duration.ofSeconds(2);
 
+    private static final int PREFETCH_PER_HANDLER = 32;
+
     private final QueratorClient client;
     private final List<String> queues;
     private final Map<Route, Handler<byte[]>> byRoute = new HashMap<>();
@@ -268,7 +270,8 @@ public final class Worker implements AutoCloseable {
     private final List<Middleware> middleware = new ArrayList<>();
     private WorkerSettings.Batching batching = WorkerSettings.Batching.NONE;
     private int concurrency = 10;
-    private int prefetch;
+    private @Nullable Integer prefetch;
+    private int handlersAttempts = AttemptLimit.NONE;
     private Duration grace = Duration.ofSeconds(25);
     private Duration cancelTimeout = Duration.ofSeconds(2);
     private Duration pollTimeout = Duration.ofSeconds(30);
@@ -465,6 +468,7 @@ public final class Worker implements AutoCloseable {
     }
 
     private <T> Builder route(Route route, Payloads.Decoder<T> decoder, Handler<T> handler) {
+      handlersAttempts = Math.min(handlersAttempts, AttemptLimit.of(handler));
       return add(byRoute, route, Handlers.decoding(decoder, handler));
     }
 
@@ -529,11 +533,14 @@ public final class Worker implements AutoCloseable {
       return this;
     }
 
-    /// How many extra items to lease ahead, so that handlers do not wait for calls: 0 (the default)
-    /// to 1,000. It applies only above 100 completed items per second, and is suspended for a
-    /// minute after an item with a tenant or a group. Items that wait for over a second are
-    /// released without calling [#onSettled]. If the process is killed, each prefetched item loses
-    /// an attempt. Leave it at 0 for a queue with a `rate` or `max_leased`.
+    /// How many extra items to lease ahead, so that handlers do not wait for calls: 0 to 1,000. It
+    /// applies only above 100 completed items per second, and is suspended for a minute after an
+    /// item with a tenant or a group. Items that wait for over a second are released without
+    /// calling [#onSettled]. If the process is killed, each prefetched item loses an attempt.
+    ///
+    /// By default, the worker prefetches only items that have two more attempts, and only if its
+    /// queues have no `rate` or `max_leased` and it has no [#maxItems]. A number skips these
+    /// checks.
     public Builder prefetch(int value) {
       prefetch = Ranges.check("prefetch", value, 0, Limits.LEASE_ITEMS_MAX);
       return this;
@@ -692,7 +699,7 @@ public final class Worker implements AutoCloseable {
                   clientId,
                   pollTimeout,
                   maxItems,
-                  prefetch,
+                  prefetching(),
                   stopWhenEmpty,
                   failWithoutQueue,
                   afterMissingQueue),
@@ -706,6 +713,16 @@ public final class Worker implements AutoCloseable {
           new PendingDeclarations(declarations));
     }
 
+    private WorkerSettings.Prefetching prefetching() {
+      // Items that are released unprocessed would count towards maxItems.
+      int usual =
+          maxItems < Long.MAX_VALUE
+              ? 0
+              : Math.min(PREFETCH_PER_HANDLER * concurrency, Limits.LEASE_ITEMS_MAX);
+      return new WorkerSettings.Prefetching(
+          prefetch == null ? usual : prefetch, prefetch == null, handlersAttempts);
+    }
+
     private void checkBatching() {
       if (!batching.isOn()) {
         require(batchesByRoute.isEmpty(), "batch handlers need a batchSize; call batches()");
@@ -713,7 +730,8 @@ public final class Worker implements AutoCloseable {
       }
       require(byRoute.isEmpty(), "a batch worker's handlers must take a list of items");
       require(
-          prefetch == 0, "a batch worker cannot prefetch; raise batchSize or concurrency instead");
+          prefetch == null || prefetch == 0,
+          "a batch worker cannot prefetch; raise batchSize or concurrency instead");
       require(middleware.isEmpty(), "middleware takes one item; wrap the batch handler instead");
     }
 

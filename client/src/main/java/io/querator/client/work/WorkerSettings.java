@@ -33,11 +33,15 @@ record WorkerSettings(
     }
   }
 
+  /// @param byDefault the program has not asked for prefetching, so [PrefetchRule] applies
+  /// @param handlersAttempts the lowest [AttemptLimit] of the handlers
+  record Prefetching(int itemsMax, boolean byDefault, int handlersAttempts) {}
+
   record Polling(
       String clientId,
       Duration timeout,
       long maxItems,
-      int prefetch,
+      Prefetching prefetching,
       boolean stopWhenEmpty,
       boolean failWithoutQueue,
       Consumer<String> afterMissingQueue) {}

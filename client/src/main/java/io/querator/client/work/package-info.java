@@ -48,8 +48,8 @@
 /// Produces items, builds the rows of the outbox, and waits for results.
 ///
 /// - Producing: `Producer`, `NewItem`, `Produced`
-/// - Batches the items of many callers: `GatheringProducer`, `SendBuffer`, `PendingSend`,
-///   `ProduceCalls`
+/// - Batches the items of many callers: `GatheringProducer`, `LongLists`, `SendBuffer`,
+///   `PendingSend`, `ProduceCalls`
 /// - The limits that a node would apply to a produce: `ProduceChecks`
 /// - The outbox: `OutboxRow`, `OutboxOptions`
 /// - Waits for the result of a job: `Results`
@@ -80,12 +80,12 @@
 /// Leases items, runs their handlers, extends the leases, and reports the outcomes.
 ///
 /// - The worker and its event loop: `Worker`, `WorkerSettings`, `WorkLoop`, `Mailbox`, `Pauses`
-/// - Leases items: `Polls`, `Source`, `Prefetch`
+/// - Leases items: `Polls`, `Source`, `Prefetch`, `PrefetchRule`
 /// - Extends leases (heartbeats), and detects lost ones: `Extensions`
 /// - The items that the worker has leased, and their order within a group: `Held`, `Holder`,
 ///   `HeldItems`, `Followers`, `Group`, `Partition`
 /// - Keeps leased items from starting after a handler has held their queue: `Holds`
-/// - Finds an item's handler: `Handler`, `Handlers`, `Middleware`
+/// - Finds an item's handler: `Handler`, `AttemptLimit`, `Handlers`, `Middleware`
 /// - Runs handlers: `RunningHandlers`, `Exclusive`, `OnDemandExecutor`
 /// - Cancels handlers: `CancelChecks`, `Cancellation`, `Interrupts`, `StuckHandlers`
 /// - Reports outcomes to the node, many in one call: `Settlements`, `Delivery`, `Batch`, `Release`,

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.opentelemetry.api.OpenTelemetry;
 import io.querator.client.Call;
 import io.querator.client.ClientSettings;
+import io.querator.client.Outcome;
 import io.querator.client.QueratorClient;
 import io.querator.client.QueratorException;
 import io.querator.client.message.QueueProduceRequest;
@@ -17,9 +18,12 @@ import java.net.Socket;
 import java.net.URI;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
+import java.util.function.BiFunction;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
@@ -126,6 +130,38 @@ final class ProducerTest {
             Stream.generate(() -> NewItem.text("a")).limit(1001), Stream.of(large, large)));
 
     assertThat(List.of(serve(), serve(), serve())).map(List::size).containsExactly(1000, 2, 1);
+  }
+
+  @Test
+  void saysWhatIsStoredOfALongListAndGivesEachRequestAKeyOfItsOwn() {
+    List<NewItem> items = Collections.nCopies(2500, NewItem.text("a").idempotencyKey("k"));
+    List<String> keys = new ArrayList<>();
+    BiFunction<List<NewItem>, String, List<Produced>> failingAtTheEnd =
+        (part, key) -> {
+          keys.add(key);
+          if (part.size() < 1000) {
+            throw new QueratorException("the queue is paused", Outcome.NOT_EXECUTED);
+          }
+          return Collections.nCopies(1000, new Produced(0, "id", false, false));
+        };
+
+    for (int i = 0; i < 2; i++) {
+      assertThatThrownBy(() -> LongLists.produce(items, failingAtTheEnd))
+          .hasMessage(
+              "the first 2000 items are stored, and the next ones are not: the queue is paused")
+          .isInstanceOfSatisfying(
+              QueratorException.class,
+              e -> {
+                assertThat(e.details()).containsEntry("stored", "2000");
+                assertThat(e.outcome()).isEqualTo(Outcome.UNKNOWN);
+              });
+    }
+
+    assertThat(keys.subList(0, 3))
+        .startsWith("k")
+        .doesNotHaveDuplicates()
+        .isEqualTo(keys.subList(3, 6));
+    assertThat(new FakeQueue().produceAll(items)).hasSize(2500);
   }
 
   @Test

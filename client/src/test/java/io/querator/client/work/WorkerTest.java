@@ -5,11 +5,13 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
+import io.opentelemetry.api.OpenTelemetry;
 import io.querator.client.Call;
 import io.querator.client.QueratorException;
 import io.querator.client.RefusalCode;
 import io.querator.client.message.QueueExtendRequest;
 import io.querator.client.message.QueueExtendResponse;
+import io.querator.client.message.QueueFlow;
 import io.querator.client.message.QueueInfo;
 import io.querator.client.message.QueueLeaseRequest;
 import io.querator.client.message.QueueLeaseResponse;
@@ -113,6 +115,43 @@ final class WorkerTest {
     node.take(Call.QUEUE_COMPLETE).succeed();
     assertThat(worker.await()).isEqualTo(new Summary(1, 0, 0, 0, 0));
     assertThat(begun.availablePermits()).isZero();
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "0, 0, 0, 3, 1",
+    "5, 0, 0, 9, 3",
+    "2, 0, 0, 9, 0",
+    "9, 5, 0, 9, 0",
+    "9, 0, 5, 9, 0",
+    "9, 0, 0, 1, 0"
+  })
+  void prefetchesByDefaultOnlyWithSpareAttemptsAndWithoutLimits(
+      int queueAttempts, int rate, int maxLeased, int handlerAttempts, int expected)
+      throws Exception {
+    Handler<String> handler =
+        Handler.retryingOn(List.of(), Handler.withMaxAttempts(handlerAttempts, _ -> {}));
+    Telemetry telemetry = new Telemetry(OpenTelemetry.noop(), node.client().settings(), "q", false);
+    QueueTimes.Cache times = new QueueTimes.Cache(node.client(), "q", QueueTimes.ASSUMED);
+    Queues queues =
+        new Queues(
+            List.of(
+                new QueueCalls(
+                    node.client(), telemetry, "q", times, new StepBatcher(node.client()))));
+    try (Mailbox mailbox = new Mailbox()) {
+      PrefetchRule rule = new PrefetchRule(mailbox, queues, AttemptLimit.of(handler));
+      assertThat(rule.getAsInt()).isZero();
+
+      node.take(Call.QUEUES_INFO)
+          .answer(
+              QueueInfo.newBuilder()
+                  .setMaxAttempts(queueAttempts)
+                  .setFlow(QueueFlow.newBuilder().setRate(rate).setMaxLeased(maxLeased))
+                  .build());
+      mailbox.receive();
+
+      assertThat(rule.getAsInt()).isEqualTo(expected);
+    }
   }
 
   private static QueueLeaseResponse grouped(QueueLeaseResponse items) {
