@@ -33,8 +33,10 @@ info:
 
     **JSON** follows proto3 JSON. Each field has the name given here; requests may also use its Protobuf name
     (`x-protobuf-name`). Unknown and duplicate fields are rejected, and `null` means that a field is not set. An int32 can be a
-    number or a string. Bytes are base64 in either alphabet, with or without padding. Timestamps follow RFC 3339. Responses omit
-    zero values, list fields in the order of their numbers, and give timestamps in UTC.
+    number or a string. Bytes are base64 in either alphabet, with or without padding. Timestamps follow RFC 3339. An empty list
+    can stand for an empty object. A field named `json` is any JSON value, and in Protobuf a string with the text of that value.
+    Responses list fields in the order of their numbers, and give timestamps in UTC. They omit zero values, except for
+    `partition` and `items` of a lease or next.
 
     **A response has all of its fields**, and later releases add more, so clients must ignore the fields that they do not know.
 
@@ -87,14 +89,13 @@ calls:
       has the `partition`, the `ids` of the items, and whether the request was a repeat.
     headers: [IdempotencyKey, TraceParent]
     requests:
-      front-page: {"queue_name": "email-queue","items": [{"kind": "welcome-email","reference": "user-123","utf8": "{\"email\": \"user@example.com\"}"}]}
+      front-page: {"queue_name": "email-queue","items": [{"kind": "welcome-email","reference": "user-123","json": {"email": "user@example.com"}}]}
       scheduled-with-key: {"queue_name":"email-queue","request_timeout":"1m","items":[{"kind":"reminder","reference":"user-123","encoding":"json","enqueue_at":"2036-03-01T08:00:00Z","bytes":"e30="}],"idempotency_key":"reminder-user-123"}
     errors:
       - $ref: '#/components/x-messages/transport'
       - 400 queue_name is invalid; an item can name its queue only in 'then' and 'parts'
       - $ref: '#/components/x-messages/queueName'
       - '400 request timeout is invalid; <go text> - expected format: 900ms, 5m or 15m'
-      - 400 request timeout is required; '5m' is recommended, 15m is the maximum
       - 400 request timeout is invalid; maximum timeout is '15m' but '<d>' was requested
       - 400 request timeout is invalid; minimum timeout is '10ms' but '<d>' was requested
       - 400 items cannot be empty; at least one item is required
@@ -127,9 +128,10 @@ calls:
       ten-items: {"queue_name":"email-queue","batch_size":10,"client_id":"worker-1","request_timeout":"1m"}
     result: At least one item.
     responses:
-      one-item-of-partition-0: {"queue_name":"email-queue","items":[{"kind":"welcome-email","reference":"user-123","id":"38j2WTwJsQKcKBGiDlBIgMHJnMb","attempts":1,"lease_deadline":"2036-03-01T08:01:00.123456Z","bytes":"eyJlbWFpbCI6ICJ1c2VyQGV4YW1wbGUuY29tIn0="}]}
+      one-item: {"queue_name":"email-queue","partition":0,"items":[{"kind":"welcome-email","reference":"user-123","id":"38j2WTwJsQKcKBGiDlBIgMHJnMb","attempts":1,"lease_deadline":"2036-03-01T08:01:00.123456Z","bytes":"eyJlbWFpbCI6ICJ1c2VyQGV4YW1wbGUuY29tIn0=","lease_left":"59.999s"}]}
     errors:
       - $ref: '#/components/x-messages/transport'
+      - 400 payload_as is invalid; must be 'bytes', 'utf8' or 'json'
       - 400 queue is a topic; subscribe a queue to '<q>'
       - $ref: '#/components/x-messages/queueName'
       - '400 request timeout is invalid; <go text> - expected format: 900ms, 5m or 15m'
@@ -138,7 +140,6 @@ calls:
       - 400 client id is invalid; cannot contain a NUL character
       - 400 invalid batch size; must be greater than zero
       - 400 invalid batch size; max_lease_batch_size is 1000, but <n> was requested
-      - 400 request timeout is required; '5m' is recommended, 15m is the maximum
       - 400 request timeout is invalid; maximum timeout is '15m' but '<d>' was requested
       - 400 request timeout is invalid; minimum timeout is '10ms' but '<d>' was requested
       - '400 lease timeout is invalid; <go text> - expected format: 30s, 8m or 1h'
@@ -154,7 +155,7 @@ calls:
     tag: queue
     summary: Completes (acknowledges) leased items.
     description: |
-      The call is atomic. If one id is invalid, no item is completed, and `details.ids` of the error lists all invalid ids.
+      The call is atomic. If one id is no longer leased, no item is completed unless `partial` is set. `lost` lists such ids.
 
       `done` completes items with a result and with follow-ups. Follow-ups are validated like the items of queue.produce, need
       the permission `queue.produce` for their queues, and are added exactly once if this call completes their item.
@@ -181,7 +182,6 @@ calls:
       - 400 ids is invalid; list of ids cannot be empty
       - 400 ids is invalid; max_complete_batch_size is 1000 but received <n>
       - 400 request timeout is invalid; maximum timeout is '15m' but '<d>' was requested
-      - 400 request timeout is required; '5m' is recommended, 15m is the maximum
       - '400 invalid storage id; ''<id>'': <ksuid text>'
       - 400 invalid storage id; '<id>' does not exist
       - 400 item(s) cannot be completed; '<id>' is not marked as leased
@@ -194,7 +194,7 @@ calls:
       The call is atomic, like queue.complete. Without `retry_at` and `delay`, the item waits for the queue's back-off, if it
       has one. If its time is in the past or less than 100 ms ahead, the item goes to the end of its partition with a new id.
       Otherwise it is scheduled for that time. `dead` moves
-      the item to the dead-letter queue. The call times out after `5m`.
+      the item to the dead-letter queue.
     requests:
       now-later-and-dead: {"queue_name":"email-queue","items":[{"id":"38j2WTwJsQKcKBGiDlBIgMHJnMb"},{"id":"38j2WTwJsQKcKBGiDlBIgMHJnMc","retry_at":"2036-03-01T09:00:00Z"},{"id":"38j2WTwJsQKcKBGiDlBIgMHJnMd","dead":true}]}
     errors:
@@ -202,6 +202,9 @@ calls:
       - $ref: '#/components/x-messages/queueName'
       - 400 partition is invalid; '<p>' is not a valid partition
       - 400 ids is invalid; they are from partitions <p> and <p>, send the ids of each lease in a call of their own
+      - '400 request timeout is invalid; <go text> - expected format: 900ms, 5m or 15m'
+      - 400 request timeout is invalid; maximum timeout is '15m' but '<d>' was requested
+      - 400 request timeout is invalid; minimum timeout is '10ms' but '<d>' was requested
       - 400 items is invalid; list of items cannot be empty
       - 400 items is invalid; max_complete_batch_size is 1000 but received <n>
       - '400 invalid storage id; ''<id>'': <ksuid text>'
@@ -250,8 +253,8 @@ calls:
     tag: queue
     summary: Returns leased items to the queue without counting an attempt.
     description: |
-      Without `delay`, the items keep their places in the queue. Ids that are no longer leased do not fail the call;
-      `details.ids` of the 200 response lists them.
+      Without `delay`, the items keep their places in the queue. Ids that are no longer leased are returned in `lost`, and fail
+      the call only if `partial` is false.
     requests:
       one-item: {"queue_name":"email-queue","ids":["38j2WTwJsQKcKBGiDlBIgMHJnMb"]}
     errors:
@@ -271,6 +274,8 @@ calls:
       - 400 hold is invalid; cannot be negative
       - 400 hold is invalid; maximum is '1h0m0s' but '<d>' was requested
       - '400 invalid storage id; ''<id>'': <ksuid text>'
+      - 400 invalid storage id; '<id>' does not exist
+      - 400 item(s) cannot be released; '<id>' is not marked as leased
       - 454 request timeout; the request was not finished in time, try again
       - $ref: '#/components/x-messages/partition'
   /v1/queue.next:
@@ -279,16 +284,17 @@ calls:
     description: |
       If the partition has more items, the whole call is one commit, so a busy worker needs only one call per item. Otherwise
       the call waits for up to `request_timeout`, like queue.lease. Completions and retries take effect even if no new item
-      arrives; the response is then 200 without items. Ids that are no longer leased are returned in `lost` and do not fail
+      arrives; the response is then 200 with an empty list of items. Ids that are no longer leased are returned in `lost` and do not fail
       the call. While another partition has older items, one in 16 calls with a `request_timeout` leases from any partition,
       so that no partition is starved.
     requests:
-      done-and-next: {"queue_name":"email-queue","ids":["38j2WTwJsQKcKBGiDlBIgMHJnMb"],"client_id":"worker-1","batch_size":1,"request_timeout":"1m"}
+      done-and-next: {"queue_name":"email-queue","ids":["38j2WTwJsQKcKBGiDlBIgMHJnMb"],"request_timeout":"20s","payload_as":"json"}
     result: The next items, if there are any.
     responses:
-      one-item: {"queue_name":"email-queue","items":[{"kind":"welcome-email","id":"38j2WTwJsQKcKBGiDlBIgMHJnMb","attempts":1,"lease_deadline":"2036-03-01T08:01:00.123456Z","bytes":"e30=","lease_left":"59.999s"}]}
+      one-item: {"queue_name":"email-queue","partition":0,"items":[{"kind":"welcome-email","id":"38j2WTwJsQKcKBGiDlBIgMHJnMb","attempts":1,"lease_deadline":"2036-03-01T08:01:00.123456Z","lease_left":"59.999s","json":{"email":"user@example.com"}}]}
     errors:
       - $ref: '#/components/x-messages/transport'
+      - 400 payload_as is invalid; must be 'bytes', 'utf8' or 'json'
       - 400 done is invalid; '<id>' is listed twice
       - 400 result is invalid; cannot be greater than '65536' bytes
       - 400 result is invalid; cannot contain a NUL character
@@ -1252,6 +1258,7 @@ calls:
       one-item: {"items":[{"id":"38j2WTwJsQKcKBGiDlBIgMHJnMb","source_id":"legacy-17","lease_deadline":"0001-01-01T00:00:00Z","expire_deadline":"2036-03-02T08:00:00.123456Z","created_at":"2036-03-01T08:00:00.123456Z","attempts":2,"max_attempts":10,"reference":"user-123","encoding":"json","kind":"welcome-email","payload":"e30="}]}
     errors:
       - $ref: '#/components/x-messages/transport'
+      - 400 item is invalid; give the payload in either 'json' or '<field>'
       - $ref: '#/components/x-messages/queueName'
       - 400 partition is invalid; '<p>' is not a valid partition
       - 400 items is invalid; cannot be empty
@@ -2177,6 +2184,7 @@ components:
       - 403 access denied
       - 500 Internal Error
     newItem:
+      - 400 item is invalid; give the payload in either 'json' or '<field>'
       - 400 item is invalid; give the payload in either 'bytes' or 'utf8'
       - 400 kind is invalid; cannot contain a NUL character
       - 400 reference is invalid; cannot contain a NUL character

@@ -12,6 +12,7 @@ export interface Reply {
   duplicates?: number[];
   warnings?: string[];
   not_found?: string[];
+  lost?: string[];
 }
 
 export interface QueueProduceRequest {
@@ -28,6 +29,7 @@ export interface QueueProduceItem {
   enqueue_at?: string;
   bytes?: string;
   utf8?: string;
+  json?: unknown;
   headers?: Record<string, string>;
   delay?: string;
   priority?: number;
@@ -60,6 +62,7 @@ export interface QueueLeaseRequest {
   request_timeout?: string;
   lease_timeout?: string;
   no_wait?: boolean;
+  payload_as?: string;
 }
 
 export interface QueueLeaseResponse {
@@ -79,6 +82,8 @@ export interface QueueLeaseItem {
   attempts?: number;
   lease_deadline?: string;
   bytes?: string;
+  utf8?: string;
+  json?: unknown;
   headers?: Record<string, string>;
   origin?: string;
   error?: string;
@@ -129,6 +134,7 @@ export interface QueueRetryRequest {
   partition?: number;
   items?: QueueRetryItem[];
   partial?: boolean;
+  request_timeout?: string;
 }
 
 export interface QueueRetryItem {
@@ -153,6 +159,7 @@ export interface QueueExtendRequest {
 
 export interface QueueExtendResponse {
   items?: QueueExtendedItem[];
+  lost?: string[];
 }
 
 export interface QueueExtendedItem {
@@ -173,6 +180,7 @@ export interface QueueReleaseRequest {
   delay?: string;
   request_timeout?: string;
   hold?: string;
+  partial?: boolean;
 }
 
 export interface QueueNextRequest {
@@ -184,6 +192,7 @@ export interface QueueNextRequest {
   request_timeout?: string;
   failed?: QueueRetryItem[];
   done?: QueueDone[];
+  payload_as?: string;
 }
 
 export interface QueuePauseRequest {
@@ -945,6 +954,7 @@ export interface StorageItem {
   encoding?: string;
   kind?: string;
   payload?: string;
+  json?: unknown;
   headers?: Record<string, string>;
   origin?: string;
   error?: string;

@@ -4,6 +4,7 @@ import com.google.protobuf.Message;
 import io.querator.client.Call;
 import io.querator.client.RefusalCode;
 import io.querator.client.ReplyCode;
+import io.querator.client.message.QueueRetryRequest;
 import io.querator.client.release.AddedFields;
 import java.util.Collection;
 import java.util.Optional;
@@ -14,9 +15,10 @@ import java.util.function.Supplier;
 /// The entry point for every call of the API, whichever transport brings it. Thread-safe.
 ///
 /// [#call] does everything that surrounds a call: it checks that the node is serving, bounds the
-/// number of concurrent calls, refuses fields that some node does not know, records metrics, and
-/// writes the audit log. The handler then checks permissions and quotas, and routes the call to the
-/// node that owns the partition. Code inside a node makes a call like this:
+/// number of concurrent calls, translates [Shorthands], refuses fields that some node does not
+/// know, records metrics, and writes the audit log. The handler then checks permissions and quotas,
+/// and routes the call to the node that owns the partition. Code inside a node makes a call like
+/// this:
 ///
 /// ```java
 /// Reply reply = api.call(Call.QUEUE_PRODUCE, request, RequestContext.of(caller));
@@ -102,16 +104,26 @@ public final class Api {
   private <Q extends Message, A extends Message> A execute(
       Call<Q, A> call, Q request, RequestContext context) {
     context.begin(call, request);
-    checkAllNodesKnow(request);
-    A answer = handlers.of(call).handle(request, context);
+    boolean isFromClient = context.caller().forwarded() == null;
+    Q expanded = isFromClient ? Shorthands.expand(request) : request;
+    checkAllNodesKnow(expanded);
+    A answer = handlers.of(call).handle(expanded, context);
     context.access().verify();
-    return answer;
+    return isFromClient ? Shorthands.present(request, answer) : answer;
   }
 
   /// The call may be forwarded to a node of the previous release, which would ignore added fields.
   private void checkAllNodesKnow(Message request) {
-    Optional<String> added = AddedFields.CURRENT.usedBy(request);
-    if (added.isPresent() && !allNodesAreNew.getAsBoolean()) {
+    if (allNodesAreNew.getAsBoolean()) {
+      return;
+    }
+    // Previous release: its nodes get a retry's timeout as the time limit of the forwarded call.
+    Optional<String> added =
+        AddedFields.CURRENT.usedBy(
+            request instanceof QueueRetryRequest retry
+                ? retry.toBuilder().clearRequestTimeout().build()
+                : request);
+    if (added.isPresent()) {
       throw Refusals.invalid(
           RefusalCode.TOO_OLD, added.get() + " cannot be used; a node of the cluster is too old");
     }

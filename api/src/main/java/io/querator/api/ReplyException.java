@@ -9,6 +9,7 @@ import io.querator.client.ReplyCode;
 import io.querator.client.message.Reply;
 import java.util.Collections;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 
@@ -91,12 +92,19 @@ public class ReplyException extends RuntimeException {
     return details;
   }
 
+  private boolean isAboutLostItems() {
+    return why()
+        .filter(why -> why == RefusalCode.NOT_LEASED || why == RefusalCode.NO_ITEM)
+        .isPresent();
+  }
+
   public Reply reply() {
     return Reply.newBuilder()
         .setCode(code.code())
         .setCodeText(code.text())
         .setMessage(text())
         .putAllDetails(details)
+        .addAllLost(isAboutLostItems() ? LostIds.in(details) : List.of())
         .build();
   }
 }

@@ -47,10 +47,17 @@ public final class Limits {
 
   public static final Duration PRODUCE_TIMEOUT_DEFAULT = Duration.ofMinutes(1);
 
-  /// The fixed timeout of `queue.retry`, whose request has no timeout field.
+  /// The default request timeout of retry.
   public static final Duration RETRY_TIMEOUT = Duration.ofMinutes(5);
 
-  /// The default request timeout of extend, release and next.
+  /// How long a lease waits for items by default. HTTP clients commonly give up after 30 seconds.
+  public static final Duration LEASE_WAIT_DEFAULT = Duration.ofSeconds(20);
+
+  /// How deep the value of `json` may nest. A response adds three levels, and Ruby's parser refuses
+  /// more than 100.
+  public static final int JSON_DEPTH_MAX = 96;
+
+  /// The default request timeout of complete, extend, release and next.
   public static final Duration WORKER_TIMEOUT_DEFAULT = Duration.ofMinutes(1);
 
   /// The shortest and the longest lease that extend gives.

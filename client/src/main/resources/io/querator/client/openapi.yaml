@@ -22,8 +22,10 @@ info:
 
     **JSON** follows proto3 JSON. Each field has the name given here; requests may also use its Protobuf name
     (`x-protobuf-name`). Unknown and duplicate fields are rejected, and `null` means that a field is not set. An int32 can be a
-    number or a string. Bytes are base64 in either alphabet, with or without padding. Timestamps follow RFC 3339. Responses omit
-    zero values, list fields in the order of their numbers, and give timestamps in UTC.
+    number or a string. Bytes are base64 in either alphabet, with or without padding. Timestamps follow RFC 3339. An empty list
+    can stand for an empty object. A field named `json` is any JSON value, and in Protobuf a string with the text of that value.
+    Responses list fields in the order of their numbers, and give timestamps in UTC. They omit zero values, except for
+    `partition` and `items` of a lease or next.
 
     **A response has all of its fields**, and later releases add more, so clients must ignore the fields that they do not know.
 
@@ -89,7 +91,7 @@ paths:
             schema: {$ref: '#/components/schemas/QueueProduceRequest'}
             examples:
               front-page:
-                value: {"queue_name": "email-queue", "items": [{"kind": "welcome-email", "reference": "user-123", "utf8": "{\"email\": \"user@example.com\"}"}]}
+                value: {"queue_name": "email-queue", "items": [{"kind": "welcome-email", "reference": "user-123", "json": {"email": "user@example.com"}}]}
               scheduled-with-key:
                 value: {"queue_name": "email-queue", "request_timeout": "1m", "items": [{"kind": "reminder", "reference": "user-123", "encoding": "json", "enqueue_at": "2036-03-01T08:00:00Z", "bytes": "e30="}], "idempotency_key": "reminder-user-123"}
           application/protobuf:
@@ -109,7 +111,6 @@ paths:
         - 400 queue_name is invalid; an item can name its queue only in 'then' and 'parts'
         - $ref: '#/components/x-messages/queueName'
         - '400 request timeout is invalid; <go text> - expected format: 900ms, 5m or 15m'
-        - 400 request timeout is required; '5m' is recommended, 15m is the maximum
         - 400 request timeout is invalid; maximum timeout is '15m' but '<d>' was requested
         - 400 request timeout is invalid; minimum timeout is '10ms' but '<d>' was requested
         - 400 items cannot be empty; at least one item is required
@@ -162,8 +163,8 @@ paths:
             application/json:
               schema: {$ref: '#/components/schemas/QueueLeaseResponse'}
               examples:
-                one-item-of-partition-0:
-                  value: {"queue_name": "email-queue", "items": [{"kind": "welcome-email", "reference": "user-123", "id": "38j2WTwJsQKcKBGiDlBIgMHJnMb", "attempts": 1, "lease_deadline": "2036-03-01T08:01:00.123456Z", "bytes": "eyJlbWFpbCI6ICJ1c2VyQGV4YW1wbGUuY29tIn0="}]}
+                one-item:
+                  value: {"queue_name": "email-queue", "partition": 0, "items": [{"kind": "welcome-email", "reference": "user-123", "id": "38j2WTwJsQKcKBGiDlBIgMHJnMb", "attempts": 1, "lease_deadline": "2036-03-01T08:01:00.123456Z", "bytes": "eyJlbWFpbCI6ICJ1c2VyQGV4YW1wbGUuY29tIn0=", "lease_left": "59.999s"}]}
             application/protobuf:
               schema: {$ref: '#/components/schemas/Protobuf'}
               x-protobuf-message: querator.QueueLeaseResponse
@@ -176,6 +177,7 @@ paths:
         '500': {$ref: '#/components/responses/InternalError'}
       x-messages:
         - $ref: '#/components/x-messages/transport'
+        - 400 payload_as is invalid; must be 'bytes', 'utf8' or 'json'
         - 400 queue is a topic; subscribe a queue to '<q>'
         - $ref: '#/components/x-messages/queueName'
         - '400 request timeout is invalid; <go text> - expected format: 900ms, 5m or 15m'
@@ -184,7 +186,6 @@ paths:
         - 400 client id is invalid; cannot contain a NUL character
         - 400 invalid batch size; must be greater than zero
         - 400 invalid batch size; max_lease_batch_size is 1000, but <n> was requested
-        - 400 request timeout is required; '5m' is recommended, 15m is the maximum
         - 400 request timeout is invalid; maximum timeout is '15m' but '<d>' was requested
         - 400 request timeout is invalid; minimum timeout is '10ms' but '<d>' was requested
         - '400 lease timeout is invalid; <go text> - expected format: 30s, 8m or 1h'
@@ -202,7 +203,7 @@ paths:
       operationId: queueComplete
       summary: Completes (acknowledges) leased items.
       description: |
-        The call is atomic. If one id is invalid, no item is completed, and `details.ids` of the error lists all invalid ids.
+        The call is atomic. If one id is no longer leased, no item is completed unless `partial` is set. `lost` lists such ids.
 
         `done` completes items with a result and with follow-ups. Follow-ups are validated like the items of queue.produce, need
         the permission `queue.produce` for their queues, and are added exactly once if this call completes their item.
@@ -251,7 +252,6 @@ paths:
         - 400 ids is invalid; list of ids cannot be empty
         - 400 ids is invalid; max_complete_batch_size is 1000 but received <n>
         - 400 request timeout is invalid; maximum timeout is '15m' but '<d>' was requested
-        - 400 request timeout is required; '5m' is recommended, 15m is the maximum
         - '400 invalid storage id; ''<id>'': <ksuid text>'
         - 400 invalid storage id; '<id>' does not exist
         - 400 item(s) cannot be completed; '<id>' is not marked as leased
@@ -266,7 +266,7 @@ paths:
         The call is atomic, like queue.complete. Without `retry_at` and `delay`, the item waits for the queue's back-off, if it
         has one. If its time is in the past or less than 100 ms ahead, the item goes to the end of its partition with a new id.
         Otherwise it is scheduled for that time. `dead` moves
-        the item to the dead-letter queue. The call times out after `5m`.
+        the item to the dead-letter queue.
       x-body-max-bytes: 256000
       x-body-max-text: 250.0KiB
       parameters:
@@ -296,6 +296,9 @@ paths:
         - $ref: '#/components/x-messages/queueName'
         - 400 partition is invalid; '<p>' is not a valid partition
         - 400 ids is invalid; they are from partitions <p> and <p>, send the ids of each lease in a call of their own
+        - '400 request timeout is invalid; <go text> - expected format: 900ms, 5m or 15m'
+        - 400 request timeout is invalid; maximum timeout is '15m' but '<d>' was requested
+        - 400 request timeout is invalid; minimum timeout is '10ms' but '<d>' was requested
         - 400 items is invalid; list of items cannot be empty
         - 400 items is invalid; max_complete_batch_size is 1000 but received <n>
         - '400 invalid storage id; ''<id>'': <ksuid text>'
@@ -377,8 +380,8 @@ paths:
       operationId: queueRelease
       summary: Returns leased items to the queue without counting an attempt.
       description: |
-        Without `delay`, the items keep their places in the queue. Ids that are no longer leased do not fail the call;
-        `details.ids` of the 200 response lists them.
+        Without `delay`, the items keep their places in the queue. Ids that are no longer leased are returned in `lost`, and fail
+        the call only if `partial` is false.
       x-body-max-bytes: 256000
       x-body-max-text: 250.0KiB
       parameters:
@@ -420,6 +423,8 @@ paths:
         - 400 hold is invalid; cannot be negative
         - 400 hold is invalid; maximum is '1h0m0s' but '<d>' was requested
         - '400 invalid storage id; ''<id>'': <ksuid text>'
+        - 400 invalid storage id; '<id>' does not exist
+        - 400 item(s) cannot be released; '<id>' is not marked as leased
         - 454 request timeout; the request was not finished in time, try again
         - $ref: '#/components/x-messages/partition'
   /v1/queue.next:
@@ -430,7 +435,7 @@ paths:
       description: |
         If the partition has more items, the whole call is one commit, so a busy worker needs only one call per item. Otherwise
         the call waits for up to `request_timeout`, like queue.lease. Completions and retries take effect even if no new item
-        arrives; the response is then 200 without items. Ids that are no longer leased are returned in `lost` and do not fail
+        arrives; the response is then 200 with an empty list of items. Ids that are no longer leased are returned in `lost` and do not fail
         the call. While another partition has older items, one in 16 calls with a `request_timeout` leases from any partition,
         so that no partition is starved.
       x-body-max-bytes: 5000000
@@ -444,7 +449,7 @@ paths:
             schema: {$ref: '#/components/schemas/QueueNextRequest'}
             examples:
               done-and-next:
-                value: {"queue_name": "email-queue", "ids": ["38j2WTwJsQKcKBGiDlBIgMHJnMb"], "client_id": "worker-1", "batch_size": 1, "request_timeout": "1m"}
+                value: {"queue_name": "email-queue", "ids": ["38j2WTwJsQKcKBGiDlBIgMHJnMb"], "request_timeout": "20s", "payload_as": "json"}
           application/protobuf:
             schema: {$ref: '#/components/schemas/Protobuf'}
             x-protobuf-message: querator.QueueNextRequest
@@ -456,7 +461,7 @@ paths:
               schema: {$ref: '#/components/schemas/QueueLeaseResponse'}
               examples:
                 one-item:
-                  value: {"queue_name": "email-queue", "items": [{"kind": "welcome-email", "id": "38j2WTwJsQKcKBGiDlBIgMHJnMb", "attempts": 1, "lease_deadline": "2036-03-01T08:01:00.123456Z", "bytes": "e30=", "lease_left": "59.999s"}]}
+                  value: {"queue_name": "email-queue", "partition": 0, "items": [{"kind": "welcome-email", "id": "38j2WTwJsQKcKBGiDlBIgMHJnMb", "attempts": 1, "lease_deadline": "2036-03-01T08:01:00.123456Z", "lease_left": "59.999s", "json": {"email": "user@example.com"}}]}
             application/protobuf:
               schema: {$ref: '#/components/schemas/Protobuf'}
               x-protobuf-message: querator.QueueLeaseResponse
@@ -469,6 +474,7 @@ paths:
         '500': {$ref: '#/components/responses/InternalError'}
       x-messages:
         - $ref: '#/components/x-messages/transport'
+        - 400 payload_as is invalid; must be 'bytes', 'utf8' or 'json'
         - 400 done is invalid; '<id>' is listed twice
         - 400 result is invalid; cannot be greater than '65536' bytes
         - 400 result is invalid; cannot contain a NUL character
@@ -2556,6 +2562,7 @@ paths:
         '500': {$ref: '#/components/responses/InternalError'}
       x-messages:
         - $ref: '#/components/x-messages/transport'
+        - 400 item is invalid; give the payload in either 'json' or '<field>'
         - $ref: '#/components/x-messages/queueName'
         - 400 partition is invalid; '<p>' is not a valid partition
         - 400 items is invalid; cannot be empty
@@ -4288,6 +4295,7 @@ components:
       - 403 access denied
       - 500 Internal Error
     newItem:
+      - 400 item is invalid; give the payload in either 'json' or '<field>'
       - 400 item is invalid; give the payload in either 'bytes' or 'utf8'
       - 400 kind is invalid; cannot contain a NUL character
       - 400 reference is invalid; cannot contain a NUL character
@@ -4543,6 +4551,13 @@ components:
           x-protobuf-name: notFound
           x-protobuf-number: 300
           x-protobuf-type: repeated string
+        lost:
+          description: For a complete, retry or release, the ids that were no longer leased. The error of a call without `partial` has them too.
+          type: array
+          items: {type: string, format: ksuid}
+          x-protobuf-name: lost
+          x-protobuf-number: 890
+          x-protobuf-type: repeated string
     QueueProduceRequest:
       type: object
       x-protobuf-message: querator.QueueProduceRequest
@@ -4556,7 +4571,7 @@ components:
           x-protobuf-number: 1
           x-protobuf-type: string
         request_timeout:
-          description: More than 10ms and less than 15m.
+          description: More than 10ms and less than 15m. Defaults to `1m`.
           type: string
           format: go-duration
           x-protobuf-name: requestTimeout
@@ -4578,7 +4593,7 @@ components:
           x-protobuf-number: 100
           x-protobuf-type: string
     QueueProduceItem:
-      description: An item to add. Its payload is in either `bytes` or `utf8`. The payload may be empty.
+      description: An item to add. Its payload is in one of `json`, `utf8` and `bytes`. The payload may be empty.
       type: object
       x-protobuf-message: querator.QueueProduceItem
       additionalProperties: false
@@ -4731,6 +4746,11 @@ components:
           x-protobuf-name: protectStarted
           x-protobuf-number: 400
           x-protobuf-type: bool
+        json:
+          description: The payload as any JSON value, nested at most 96 deep. It is stored exactly as it is written, and `encoding` then defaults to `json`. `null` is a value too, unless the item has another payload.
+          x-protobuf-name: json
+          x-protobuf-number: 890
+          x-protobuf-type: string
     ItemAttribute:
       description: A named and typed value that is stored with an item.
       type: object
@@ -4768,7 +4788,7 @@ components:
       type: object
       x-protobuf-message: querator.QueueLeaseRequest
       additionalProperties: false
-      required: [queue_name, batch_size, client_id]
+      required: [queue_name]
       properties:
         queue_name:
           type: string
@@ -4777,6 +4797,7 @@ components:
           x-protobuf-number: 1
           x-protobuf-type: string
         batch_size:
+          description: The most items to return. Defaults to 1.
           type: integer
           format: int32
           minimum: 1
@@ -4785,14 +4806,14 @@ components:
           x-protobuf-number: 2
           x-protobuf-type: int32
         client_id:
-          description: Identifies the consumer. Only one call per client id can wait on a queue at a time.
+          description: Names the worker in `queue.explain` and the dashboard. Only one call per client id can wait on a queue at a time. Without it, each call gets a random name.
           type: string
           x-max-bytes: 2000
           x-protobuf-name: clientId
           x-protobuf-number: 3
           x-protobuf-type: string
         request_timeout:
-          description: How long to wait for items. More than 10ms and at most 15m. Required unless `no_wait` is set.
+          description: How long to wait for items. More than 10ms and at most 15m. Defaults to `20s`.
           type: string
           format: go-duration
           x-protobuf-name: requestTimeout
@@ -4811,6 +4832,12 @@ components:
           x-protobuf-name: noWait
           x-protobuf-number: 261
           x-protobuf-type: bool
+        payload_as:
+          description: 'The field in which the items have their payload: `bytes` (the default), `utf8` or `json`. A payload that does not have that form comes in `bytes`.'
+          type: string
+          x-protobuf-name: payloadAs
+          x-protobuf-number: 890
+          x-protobuf-type: string
     QueueLeaseResponse:
       x-go-name: QueueLeaseResponseBody
       type: object
@@ -4830,9 +4857,9 @@ components:
           x-protobuf-number: 2
           x-protobuf-type: int32
         items:
+          description: Always present. Only queue.next returns an empty list.
           type: array
           items: {$ref: '#/components/schemas/QueueLeaseItem'}
-          minItems: 1
           maxItems: 1000
           x-protobuf-name: items
           x-protobuf-number: 3
@@ -4902,7 +4929,7 @@ components:
           x-protobuf-number: 6
           x-protobuf-type: google.protobuf.Timestamp
         bytes:
-          description: The payload, which JSON carries in base64.
+          description: The payload, which JSON carries in base64. Absent if the payload is empty, or is in `utf8` or `json`.
           type: string
           contentEncoding: base64
           x-protobuf-name: bytes
@@ -5126,11 +5153,22 @@ components:
           x-protobuf-name: undoneRuns
           x-protobuf-number: 401
           x-protobuf-type: int32
+        utf8:
+          description: The payload, if `payload_as` is `utf8` and the payload is valid UTF-8.
+          type: string
+          x-protobuf-name: utf8
+          x-protobuf-number: 890
+          x-protobuf-type: string
+        json:
+          description: The payload, if `payload_as` is `json` and the payload is JSON that is nested at most 96 deep.
+          x-protobuf-name: json
+          x-protobuf-number: 891
+          x-protobuf-type: string
     QueueCompleteRequest:
       type: object
       x-protobuf-message: querator.QueueCompleteRequest
       additionalProperties: false
-      required: [queue_name, request_timeout]
+      required: [queue_name]
       properties:
         queue_name:
           type: string
@@ -5147,7 +5185,7 @@ components:
           x-protobuf-number: 2
           x-protobuf-type: int32
         request_timeout:
-          description: At most 15m.
+          description: At most 15m. Defaults to `1m`.
           type: string
           format: go-duration
           x-protobuf-name: requestTimeout
@@ -5161,7 +5199,7 @@ components:
           x-protobuf-number: 4
           x-protobuf-type: repeated string
         partial:
-          description: Process the ids that are still leased instead of failing. `details.ids` of the 200 response lists the others.
+          description: Process the ids that are still leased instead of failing. `lost` lists the others.
           type: boolean
           x-protobuf-name: partial
           x-protobuf-number: 100
@@ -5209,11 +5247,18 @@ components:
           x-protobuf-number: 3
           x-protobuf-type: repeated querator.QueueRetryItem
         partial:
-          description: Process the ids that are still leased instead of failing. `details.ids` of the 200 response lists the others.
+          description: Process the ids that are still leased instead of failing. `lost` lists the others.
           type: boolean
           x-protobuf-name: partial
           x-protobuf-number: 100
           x-protobuf-type: bool
+        request_timeout:
+          description: More than 10ms and at most 15m. Defaults to `5m`.
+          type: string
+          format: go-duration
+          x-protobuf-name: requestTimeout
+          x-protobuf-number: 890
+          x-protobuf-type: string
     QueueRetryItem:
       type: object
       x-protobuf-message: querator.QueueRetryItem
@@ -5333,6 +5378,13 @@ components:
           x-protobuf-name: items
           x-protobuf-number: 1
           x-protobuf-type: repeated querator.QueueExtendedItem
+        lost:
+          description: The ids of the entries that have `lost`.
+          type: array
+          items: {type: string, format: ksuid}
+          x-protobuf-name: lost
+          x-protobuf-number: 890
+          x-protobuf-type: repeated string
     QueueExtendedItem:
       type: object
       x-protobuf-message: querator.QueueExtendedItem
@@ -5437,11 +5489,17 @@ components:
           x-protobuf-name: hold
           x-protobuf-number: 700
           x-protobuf-type: string
+        partial:
+          description: Process the ids that are still leased instead of failing. `lost` lists the others. Defaults to true.
+          type: boolean
+          x-protobuf-name: partial
+          x-protobuf-number: 890
+          x-protobuf-type: bool
     QueueNextRequest:
       type: object
       x-protobuf-message: querator.QueueNextRequest
       additionalProperties: false
-      required: [queue_name, client_id, batch_size]
+      required: [queue_name]
       properties:
         queue_name:
           type: string
@@ -5466,13 +5524,14 @@ components:
           x-protobuf-number: 3
           x-protobuf-type: repeated string
         client_id:
-          description: Identifies the consumer. Only one call per client id can wait on a queue at a time.
+          description: Names the worker in `queue.explain` and the dashboard. Only one call per client id can wait on a queue at a time. Without it, each call gets a random name.
           type: string
           x-max-bytes: 2000
           x-protobuf-name: clientId
           x-protobuf-number: 4
           x-protobuf-type: string
         batch_size:
+          description: The most items to return. Defaults to 1.
           type: integer
           format: int32
           minimum: 1
@@ -5503,6 +5562,12 @@ components:
           x-protobuf-name: done
           x-protobuf-number: 140
           x-protobuf-type: repeated querator.QueueDone
+        payload_as:
+          description: 'The field in which the items have their payload: `bytes` (the default), `utf8` or `json`. A payload that does not have that form comes in `bytes`.'
+          type: string
+          x-protobuf-name: payloadAs
+          x-protobuf-number: 890
+          x-protobuf-type: string
     QueuePauseRequest:
       type: object
       x-protobuf-message: querator.QueuePauseRequest
@@ -9562,6 +9627,11 @@ components:
           x-protobuf-name: undone
           x-protobuf-number: 403
           x-protobuf-type: bool
+        json:
+          description: Only in an import, the payload as a JSON value, as in queue.produce.
+          x-protobuf-name: json
+          x-protobuf-number: 890
+          x-protobuf-type: string
     Quota:
       description: The limits of a namespace; 0 means no limit. Calls that exceed a limit are rejected. Nodes exchange their usage once a second, so a limit can be exceeded by one second's traffic.
       type: object

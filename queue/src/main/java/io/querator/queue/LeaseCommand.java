@@ -117,19 +117,29 @@ public sealed interface LeaseCommand<R> extends Command<R> {
   }
 
   /// Releases leased items to other workers without counting the attempt. Returns the `ids` that
-  /// are not leased; the other items are released regardless.
+  /// are not leased.
   ///
   /// @param delayMicros the delay after which the items become ready at the tail. With 0, they
   ///   become ready at once in their old places
   /// @param holdMicros for how long the partition delivers no items, or 0
-  record Release(List<ItemId> ids, long delayMicros, long holdMicros)
+  /// @param partial whether the other items are released if some are not leased
+  record Release(List<ItemId> ids, long delayMicros, long holdMicros, boolean partial)
       implements LeaseCommand<List<ItemId>> {
     public Release {
       ids = List.copyOf(ids);
     }
 
+    public Release(List<ItemId> ids, long delayMicros, long holdMicros) {
+      this(ids, delayMicros, holdMicros, true);
+    }
+
     public Release(List<ItemId> ids, long delayMicros) {
       this(ids, delayMicros, 0);
+    }
+
+    @Override
+    public Release continued() {
+      return new Release(ids, delayMicros, holdMicros, true);
     }
 
     @Override

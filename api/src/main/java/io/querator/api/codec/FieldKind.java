@@ -10,6 +10,8 @@ enum FieldKind {
   INT32(WireFormat.WIRETYPE_VARINT),
   DOUBLE(WireFormat.WIRETYPE_FIXED64),
   STRING(WireFormat.WIRETYPE_LENGTH_DELIMITED),
+  /// Any JSON value, which is its text on the wire. A string field named `json` has this kind.
+  JSON(WireFormat.WIRETYPE_LENGTH_DELIMITED),
   BYTES(WireFormat.WIRETYPE_LENGTH_DELIMITED),
   TIMESTAMP(WireFormat.WIRETYPE_LENGTH_DELIMITED),
   MESSAGE(WireFormat.WIRETYPE_LENGTH_DELIMITED),
@@ -41,7 +43,7 @@ enum FieldKind {
       case BOOL -> BOOL;
       case INT32 -> INT32;
       case DOUBLE -> DOUBLE;
-      case STRING -> STRING;
+      case STRING -> field.getName().equals("json") ? JSON : STRING;
       case BYTES -> BYTES;
       case MESSAGE -> field.isMapField() ? mapKind(field) : messageKind(field);
       case FLOAT,

@@ -3,6 +3,7 @@ package io.querator.api.codec;
 import com.fasterxml.jackson.core.JsonLocation;
 import com.fasterxml.jackson.core.JsonParser;
 import com.fasterxml.jackson.core.JsonToken;
+import com.google.protobuf.ByteString;
 import java.io.IOException;
 import java.util.HashSet;
 import java.util.Locale;
@@ -14,6 +15,7 @@ final class JsonToWire {
   private static final int MAP_VALUE_TAG = 2 << 3 | 2;
 
   private final JsonParser json;
+  private final ByteString source;
   private final WireWriter out;
   private final ListGate gate;
   private int listed;
@@ -21,8 +23,10 @@ final class JsonToWire {
   private int entries;
   private long named;
 
-  JsonToWire(JsonParser json, WireWriter out, ListGate gate) {
+  /// @param source the bytes that `json` reads
+  JsonToWire(JsonParser json, ByteString source, WireWriter out, ListGate gate) {
     this.json = json;
+    this.source = source;
     this.out = out;
     this.gate = gate;
   }
@@ -35,8 +39,12 @@ final class JsonToWire {
     if (first == null) {
       throw error("syntax error", "unexpected end of input, expected {", SyntaxHints.empty());
     }
-    expect(JsonToken.START_OBJECT, first, "a message");
-    named = message(table, true);
+    if (!isEmptyList(first)) {
+      if (first != JsonToken.START_OBJECT) {
+        throw expected("a message", first, SyntaxHints.noObject());
+      }
+      named = message(table, true);
+    }
     if (json.nextToken() != null) {
       throw error("syntax error", "unexpected text after the message");
     }
@@ -62,7 +70,7 @@ final class JsonToWire {
       }
       seen |= bit;
       JsonToken token = json.nextToken();
-      if (token == JsonToken.VALUE_NULL) {
+      if (token == JsonToken.VALUE_NULL && field.kind() != FieldKind.JSON) {
         continue;
       }
       if (field.kind() == FieldKind.MAP) {
@@ -91,9 +99,14 @@ final class JsonToWire {
     }
   }
 
+  /// PHP and Lua write an empty object as an empty list.
+  private boolean isEmptyList(JsonToken token) throws IOException {
+    return token == JsonToken.START_ARRAY && json.nextToken() == JsonToken.END_ARRAY;
+  }
+
   private void map(FieldTable field, JsonToken token) throws IOException {
-    if (token == JsonToken.START_ARRAY && json.nextToken() == JsonToken.END_ARRAY) {
-      return; // PHP and Lua write an empty map as an empty list.
+    if (isEmptyList(token)) {
+      return;
     }
     if (token != JsonToken.START_OBJECT) {
       throw expected("an object for field " + field.jsonName(), token, ValueHints.map(field));
@@ -126,6 +139,13 @@ final class JsonToWire {
         expect(JsonToken.VALUE_STRING, token, field);
         text(field, json.getTextCharacters(), json.getTextOffset(), json.getTextLength());
       }
+      case JSON -> {
+        ByteString text = JsonText.take(json, source);
+        if (text == null) {
+          throw invalid(field);
+        }
+        out.bytes(text);
+      }
       case BYTES -> {
         expect(JsonToken.VALUE_STRING, token, field);
         if (!out.base64(json.getTextCharacters(), json.getTextOffset(), json.getTextLength())) {
@@ -143,9 +163,11 @@ final class JsonToWire {
         }
       }
       case MESSAGE -> {
-        expect(JsonToken.START_OBJECT, token, field);
         int start = out.beginLength();
-        message(field.messageTable(), false);
+        if (!isEmptyList(token)) {
+          expect(JsonToken.START_OBJECT, token, field);
+          message(field.messageTable(), false);
+        }
         out.endLength(start);
       }
       case MAP -> throw new IllegalStateException("a map is not a value: " + field.jsonName());
@@ -191,12 +213,6 @@ final class JsonToWire {
   private void expect(JsonToken expected, JsonToken found, FieldTable field) {
     if (expected != found) {
       throw invalid(field);
-    }
-  }
-
-  private void expect(JsonToken expected, JsonToken found, String what) {
-    if (expected != found) {
-      throw expected(what, found, Hint.NONE);
     }
   }
 

@@ -10,6 +10,7 @@ import com.fasterxml.jackson.core.StreamReadConstraints;
 import com.fasterxml.jackson.core.StreamWriteFeature;
 import com.fasterxml.jackson.core.exc.StreamConstraintsException;
 import com.fasterxml.jackson.core.util.JsonRecyclerPools;
+import com.google.protobuf.ByteString;
 import com.google.protobuf.CodedInputStream;
 import com.google.protobuf.InvalidProtocolBufferException;
 import com.google.protobuf.Message;
@@ -23,7 +24,8 @@ import java.util.regex.Pattern;
 /// Both encodings of one message type.
 ///
 /// JSON is proto3 JSON as the API describes it: a field may have its JSON name or its proto name,
-/// unknown and repeated fields are refused. Memory is in proportion to the body; the time too.
+/// unknown and repeated fields are refused. A field named `json` is a [JsonText]. Memory is in
+/// proportion to the body; the time too.
 ///
 /// It translates between Jackson's streaming parser and Protobuf's wire format. Protobuf's own
 /// `JsonFormat` builds a tree first and takes duplicates; it is the oracle of the tests.
@@ -80,8 +82,10 @@ public final class MessageCodec<M extends Message> {
     }
     WireWriter wire = new WireWriter(length);
     int start = startsWithMark(body, length) ? MARK_BYTES : 0;
-    try (JsonParser json = JSON.createParser(body, start, length - start)) {
-      JsonToWire rewriter = new JsonToWire(json, wire, gate);
+    ByteString source = UnsafeByteOperations.unsafeWrap(body, start, length - start);
+    JsonFactory factory = JsonText.mayBeIn(body, length) ? JsonText.withoutLimits(JSON) : JSON;
+    try (JsonParser json = factory.createParser(body, start, length - start)) {
+      JsonToWire rewriter = new JsonToWire(json, source, wire, gate);
       int listed = rewriter.document(table);
       return new Decoded<>(parse(wire.buffer(), wire.position()), listed, rewriter.named());
     } catch (StreamConstraintsException e) {

@@ -6,6 +6,7 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /// The fields of one message type, by name and by number.
@@ -15,6 +16,11 @@ final class MessageTable {
 
   private static final int NUMBER_MAX = 1023;
 
+  /// The fields that JSON has even if they are zero or empty, because every worker reads them.
+  private static final Set<String> ALWAYS_WRITTEN =
+      Set.of("querator.QueueLeaseResponse.partition", "querator.QueueLeaseResponse.items");
+
+  private final List<FieldTable> alwaysWritten = new ArrayList<>();
   private final Map<String, FieldTable> byName = new HashMap<>();
   private final @Nullable FieldTable[] byNumber;
 
@@ -32,6 +38,9 @@ final class MessageTable {
       byNumber[field.getNumber()] = table;
       byName.put(field.getJsonName(), table);
       byName.put(field.getName(), table);
+      if (ALWAYS_WRITTEN.contains(field.getFullName())) {
+        alwaysWritten.add(table);
+      }
     }
   }
 
@@ -43,6 +52,11 @@ final class MessageTable {
   /// The field under its JSON name or its proto name; null if there is none.
   @Nullable FieldTable named(String name) {
     return byName.get(name);
+  }
+
+  /// The numbers and lists that JSON has even if they are zero or empty.
+  List<FieldTable> alwaysWritten() {
+    return alwaysWritten;
   }
 
   /// In the order of their numbers.

@@ -25,6 +25,10 @@ final class SyntaxHints {
     return new Hint("", "the body is empty", EXAMPLE);
   }
 
+  static Hint noObject() {
+    return new Hint("", "the body is one object, in braces", EXAMPLE);
+  }
+
   /// @param at where reading stopped, from 0
   private static String advice(byte[] body, int length, int at) {
     int last = at - 1;

@@ -17,10 +17,19 @@ final class ValueHints {
       return PARTITIONS;
     }
     return switch (field.kind()) {
-      case STRING -> new Hint(name, text(found), name.endsWith("timeout") ? "30s" : "");
+      case STRING ->
+          new Hint(
+              name,
+              name.equals("utf8") && found.isStructStart()
+                  ? "this is a text: give an object or a list in json"
+                  : text(found),
+              name.endsWith("timeout") ? "30s" : "");
+      case JSON -> JsonText.HINT;
       case BYTES ->
           new Hint(
-              name, "bytes are written in base64; queue.produce takes text in utf8", "aGVsbG8h");
+              name,
+              "bytes are written in base64; queue.produce also takes json or utf8",
+              "aGVsbG8h");
       case TIMESTAMP ->
           new Hint(
               name,

@@ -1,10 +1,13 @@
 package io.querator.api.codec;
 
+import com.google.protobuf.UnsafeByteOperations;
+
 /// Checks a protobuf body before it is parsed, and takes out what must not reach the parser.
 ///
 /// That is: fields the server does not know, which would be kept in memory at many times their size
 /// and answer nobody, and elements of lists beyond what the [ListGate] keeps. What is left is
 /// parsed with the cost that its size suggests.
+
 final class WireFilter {
   private final byte[] body;
   private final int length;
@@ -47,6 +50,8 @@ final class WireFilter {
       FieldTable field = message.tagged(tag);
       if (field != null && field.kind() == FieldKind.MESSAGE) {
         check(in, field.messageTable(), in.endOfLength(), gate, false);
+      } else if (field != null && field.kind() == FieldKind.JSON) {
+        checkJson(in);
       } else {
         in.skip(tag);
         unknown |= field == null;
@@ -61,6 +66,13 @@ final class WireFilter {
     }
     if (in.position() != end) {
       throw CodecException.malformed();
+    }
+  }
+
+  private void checkJson(WireReader in) {
+    int size = in.varint32();
+    if (!JsonText.isValue(UnsafeByteOperations.unsafeWrap(body, in.take(size), size))) {
+      throw new CodecException("invalid value for json field json", JsonText.HINT);
     }
   }
 

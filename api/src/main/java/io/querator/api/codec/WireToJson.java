@@ -4,6 +4,7 @@ import com.fasterxml.jackson.core.Base64Variants;
 import com.fasterxml.jackson.core.JsonGenerator;
 import com.fasterxml.jackson.core.io.NumberOutput;
 import java.io.IOException;
+import java.io.OutputStream;
 import org.jspecify.annotations.Nullable;
 
 /// Rewrites a message that this process serialized from protobuf's wire format into JSON.
@@ -29,6 +30,7 @@ final class WireToJson {
   void message(MessageTable table, int end) throws IOException {
     json.writeStartObject();
     FieldTable open = null; // the list or map that is being written
+    int last = 0; // the number of the last field that has been written
     while (in.position() < end) {
       int tag = in.varint32();
       FieldTable field = table.tagged(tag);
@@ -41,6 +43,8 @@ final class WireToJson {
         continue;
       }
       if (field != open) {
+        zeros(table, last, field.number());
+        last = field.number();
         json.writeFieldName(field.jsonName());
         open = open(field);
       }
@@ -51,7 +55,21 @@ final class WireToJson {
       }
     }
     close(open);
+    zeros(table, last, Integer.MAX_VALUE);
     json.writeEndObject();
+  }
+
+  /// Writes those of the absent fields between two numbers that JSON always has.
+  private void zeros(MessageTable table, int after, int before) throws IOException {
+    if (table.alwaysWritten().isEmpty()) {
+      return;
+    }
+    for (FieldTable field : table.alwaysWritten()) {
+      if (field.number() > after && field.number() < before) {
+        json.writeFieldName(field.jsonName());
+        json.writeRawValue(field.repeated() ? "[]" : "0");
+      }
+    }
   }
 
   private @Nullable FieldTable open(FieldTable field) throws IOException {
@@ -86,6 +104,7 @@ final class WireToJson {
         int length = in.varint32();
         json.writeUTF8String(in.buffer(), in.take(length), length);
       }
+      case JSON -> raw(in.varint32());
       case BYTES -> {
         int length = in.varint32();
         json.writeBinary(Base64Variants.MIME_NO_LINEFEEDS, in.buffer(), in.take(length), length);
@@ -94,6 +113,13 @@ final class WireToJson {
       case MESSAGE -> message(field.messageTable(), in.endOfLength());
       case MAP -> entry(in.endOfLength());
     }
+  }
+
+  /// Copies a JSON text to the stream, because the generator would take it only as a `String`.
+  private void raw(int length) throws IOException {
+    json.writeRawValue("");
+    json.flush();
+    ((OutputStream) json.getOutputTarget()).write(in.buffer(), in.take(length), length);
   }
 
   /// The next numbers of a list as one text: an overview has 240 for each queue.

@@ -1,5 +1,6 @@
 package io.querator.api.codec;
 
+import com.google.protobuf.ByteString;
 import java.util.Arrays;
 
 /// Writes protobuf's wire format into a growing array.
@@ -42,6 +43,14 @@ final class WireWriter {
     reserve(length);
     System.arraycopy(source, offset, buffer, position, length);
     position += length;
+  }
+
+  /// Writes the length of `value`, then the value.
+  void bytes(ByteString value) {
+    varint(value.size());
+    reserve(value.size());
+    value.copyTo(buffer, position);
+    position += value.size();
   }
 
   /// Begins a value whose length comes first but is known last; ends with [#endLength].

@@ -1,5 +1,6 @@
 package io.querator.api.field;
 
+import io.querator.api.LostIds;
 import io.querator.api.Refusals;
 import io.querator.api.ReplyException;
 import io.querator.api.codec.Hint;
@@ -23,7 +24,7 @@ import java.util.Map;
 /// @param items looks up the state of the items that are not leased
 public record RefusedIds(ItemReader items) {
   /// The key in `details` that lists the rejected ids, in request order and separated by commas.
-  public static final String DETAIL = "ids";
+  public static final String DETAIL = LostIds.DETAIL;
 
   private static final Hint MALFORMED =
       new Hint("", "an id is that of an item as queue.lease has answered it", "");

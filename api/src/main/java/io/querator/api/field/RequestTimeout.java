@@ -2,7 +2,6 @@ package io.querator.api.field;
 
 import io.querator.api.Refusals;
 import io.querator.api.ReplyException;
-import io.querator.api.codec.Hint;
 import io.querator.client.GoDuration;
 import io.querator.client.InvalidDurationException;
 import io.querator.client.Limits;
@@ -11,9 +10,6 @@ import java.time.Duration;
 /// Parses and validates `request_timeout`. The checks are separate methods, because different calls
 /// apply them in different orders.
 public final class RequestTimeout {
-  private static final Hint MISSING =
-      new Hint("request_timeout", "only a produce with an Accept header may leave it out", "1m");
-
   private RequestTimeout() {}
 
   /// Parses a timeout. An empty text gives zero.
@@ -25,13 +21,18 @@ public final class RequestTimeout {
         : Durations.parse("request timeout", text, "900ms, 5m or 15m");
   }
 
-  /// Parses and validates the timeout of a worker's call, where the field is optional.
+  /// Parses and validates the timeout of a worker's call.
   ///
   /// @throws ReplyException if the text is not a duration, or is out of range
   public static Duration ofWorker(String text) {
+    return of(text, Limits.WORKER_TIMEOUT_DEFAULT);
+  }
+
+  /// Like [#ofWorker], for a call with another default.
+  public static Duration of(String text, Duration byDefault) {
     Duration given = parse(text);
     if (given.isZero()) {
-      return Limits.WORKER_TIMEOUT_DEFAULT;
+      return byDefault;
     }
     checkAtMostMax(given);
     checkAboveMin(given);
@@ -47,14 +48,6 @@ public final class RequestTimeout {
       return allowed ? given : otherwise;
     } catch (InvalidDurationException e) {
       return otherwise;
-    }
-  }
-
-  public static void checkGiven(Duration timeout) {
-    if (timeout.isZero()) {
-      throw Refusals.invalid(
-          "request timeout is required; '5m' is recommended, 15m is the maximum",
-          MISSING.details());
     }
   }
 

@@ -7,6 +7,7 @@ import io.querator.api.RequestContext;
 import io.querator.api.field.Deadlines;
 import io.querator.api.field.RefusedIds;
 import io.querator.api.field.RequestTimeout;
+import io.querator.client.Limits;
 import io.querator.client.message.QueueCompleteRequest;
 import io.querator.client.message.Reply;
 import io.querator.queue.ItemId;
@@ -27,7 +28,9 @@ record CompleteHandler(
     Duration timeout = RequestTimeout.parse(request.getRequestTimeout());
     Batches.check("ids", "max_complete_batch_size", context.listed());
     RequestTimeout.checkAtMostMax(timeout);
-    RequestTimeout.checkGiven(timeout);
+    if (timeout.isZero()) {
+      timeout = Limits.WORKER_TIMEOUT_DEFAULT;
+    }
     var ids = new RefusedIds.Request(queue, slot, "completed", deadlines.of(context, timeout));
     if (request.getFollow() && request.getDoneCount() > 0) {
       throw Refusals.invalid("done is invalid; cannot be given with 'follow'");

@@ -45,8 +45,9 @@ public record LeaseHandler(
     checkBatchSize(request.getBatchSize());
     if (request.getNoWait() && timeout.isZero()) {
       timeout = ShortPoll.TIMEOUT_DEFAULT;
+    } else if (request.getRequestTimeout().isEmpty()) {
+      timeout = Limits.LEASE_WAIT_DEFAULT;
     }
-    RequestTimeout.checkGiven(timeout);
     RequestTimeout.checkAtMostMax(timeout);
     RequestTimeout.checkAboveMin(timeout);
     Duration leaseTimeout =

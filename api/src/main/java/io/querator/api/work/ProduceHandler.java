@@ -157,7 +157,6 @@ public final class ProduceHandler implements CallHandler<QueueProduceRequest, Re
       return Limits.PRODUCE_TIMEOUT_DEFAULT;
     }
     Duration timeout = RequestTimeout.parse(text);
-    RequestTimeout.checkGiven(timeout);
     RequestTimeout.checkBelowMax(timeout);
     RequestTimeout.checkAboveMin(timeout);
     return timeout;

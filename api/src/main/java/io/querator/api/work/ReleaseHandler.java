@@ -10,11 +10,13 @@ import io.querator.api.field.RefusedIds;
 import io.querator.api.field.RequestTimeout;
 import io.querator.client.message.QueueReleaseRequest;
 import io.querator.client.message.Reply;
+import io.querator.queue.ItemId;
 import io.querator.queue.LeaseCommand.Release;
 import io.querator.service.ServedQueue;
 import io.querator.service.routing.PartitionSlot;
 import io.querator.storage.Micros;
 import java.time.Duration;
+import java.util.List;
 
 /// Handles `queue.release`.
 public record ReleaseHandler(QueueLookup queues, Deadlines deadlines, RefusedIds refusedIds)
@@ -28,9 +30,17 @@ public record ReleaseHandler(QueueLookup queues, Deadlines deadlines, RefusedIds
     Duration delay = Durations.delay("delay", request.getDelay());
     Duration hold = Durations.hold(request.getHold());
     var ids = new RefusedIds.Request(queue, slot, "released", deadlines.of(context, timeout));
+    boolean partial = !request.hasPartial() || request.getPartial();
     Release command =
-        new Release(refusedIds.parse(ids, request.getIdsList()), Micros.of(delay), Micros.of(hold));
-    return Batches.doneBut(
-        Refusals.value(slot.index(), queue.retry(slot, command, ids.deadline())));
+        new Release(
+            refusedIds.parse(ids, request.getIdsList()),
+            Micros.of(delay),
+            Micros.of(hold),
+            partial);
+    List<ItemId> refused = Refusals.value(slot.index(), queue.retry(slot, command, ids.deadline()));
+    if (!refused.isEmpty() && !partial) {
+      throw refusedIds.explain(ids, refused);
+    }
+    return Batches.doneBut(refused);
   }
 }

@@ -6,6 +6,7 @@ import io.querator.api.Refusals;
 import io.querator.api.RequestContext;
 import io.querator.api.field.Deadlines;
 import io.querator.api.field.RefusedIds;
+import io.querator.api.field.RequestTimeout;
 import io.querator.client.Limits;
 import io.querator.client.message.QueueRetryRequest;
 import io.querator.client.message.Reply;
@@ -13,6 +14,7 @@ import io.querator.queue.ItemId;
 import io.querator.queue.LeaseCommand.Retry;
 import io.querator.service.ServedQueue;
 import io.querator.service.routing.PartitionSlot;
+import java.time.Duration;
 import java.util.List;
 
 /// Handles `queue.retry`.
@@ -23,8 +25,8 @@ public record RetryHandler(
   public Reply handle(QueueRetryRequest request, RequestContext context) {
     ServedQueue queue = queues.find(request.getQueueName(), context.access());
     PartitionSlot slot = QueueLookup.partition(queue, request.getPartition());
+    long deadline = deadlines.of(context, timeout(request));
     Batches.check("items", "max_complete_batch_size", context.listed());
-    long deadline = deadlines.of(context, Limits.RETRY_TIMEOUT);
     var ids = new RefusedIds.Request(queue, slot, "retried", deadline);
     List<ItemId> parsed = refusedIds.parse(ids, RetryItems.ids(request.getItemsList()));
     Retry command = new Retry(items.of(request.getItemsList(), parsed), request.getPartial());
@@ -33,5 +35,9 @@ public record RetryHandler(
       throw refusedIds.explain(ids, refused);
     }
     return Batches.doneBut(refused);
+  }
+
+  static Duration timeout(QueueRetryRequest request) {
+    return RequestTimeout.of(request.getRequestTimeout(), Limits.RETRY_TIMEOUT);
   }
 }

@@ -33,10 +33,11 @@ public final class WorkCalls {
       new Address<>(
           QueueCompleteRequest::getQueueName,
           QueueCompleteRequest::getPartition,
-          request -> RequestTimeout.orDefault(request.getRequestTimeout(), Deadlines.DEFAULT));
+          request ->
+              RequestTimeout.orDefault(request.getRequestTimeout(), Limits.WORKER_TIMEOUT_DEFAULT));
   private static final Address<QueueRetryRequest> RETRY =
-      Address.of(
-          QueueRetryRequest::getQueueName, QueueRetryRequest::getPartition, Limits.RETRY_TIMEOUT);
+      new Address<>(
+          QueueRetryRequest::getQueueName, QueueRetryRequest::getPartition, RetryHandler::timeout);
   private static final Address<QueueExtendRequest> EXTEND =
       new Address<>(
           QueueExtendRequest::getQueueName,

@@ -27,8 +27,8 @@ class HintsTest {
         "{\"items\":[{\"bytes\":\"hello!\"}]} | bytes | bytes are written in base64 | aGVsbG8h",
         "{\"items\":[{\"reference\":123}]} | reference | this is a text: put the value in double"
             + " quotes | ^^",
-        "{\"items\":[{\"utf8\":{\"id\":1}}]} | utf8 | turn the value into one first, as"
-            + " JSON.stringify | ^^",
+        "{\"items\":[{\"utf8\":{\"id\":1}}]} | utf8 | give an object or a list in json | ^^",
+        "{\"items\":[{\"kind\":{}}]} | kind | turn the value into one first | ^^",
         "{\"items\":[{\"headers\":{\"try\":1}}]} | headers | the value of 'try' is wrong; this is a"
             + " text: put the value in double quotes | ^^",
         "{\"items\":[{\"headers\":[\"a\"]}]} | headers | this is an object of names and texts |"

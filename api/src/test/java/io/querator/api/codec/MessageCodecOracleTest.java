@@ -6,10 +6,12 @@ import com.google.protobuf.Descriptors.Descriptor;
 import com.google.protobuf.InvalidProtocolBufferException;
 import com.google.protobuf.Message;
 import com.google.protobuf.util.JsonFormat;
+import io.querator.client.message.QueueLeaseResponse;
 import io.querator.client.message.QueueOverview;
 import java.nio.charset.StandardCharsets;
 import java.util.HashMap;
 import java.util.Map;
+import java.util.Set;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
@@ -39,7 +41,12 @@ class MessageCodecOracleTest {
 
   @Test
   void writesTheJsonOfTheReferenceButForSpaces() throws InvalidProtocolBufferException {
-    JsonFormat.Printer reference = JsonFormat.printer().omittingInsignificantWhitespace();
+    Descriptor leased = QueueLeaseResponse.getDescriptor();
+    JsonFormat.Printer reference =
+        JsonFormat.printer()
+            .omittingInsignificantWhitespace()
+            .includingDefaultValueFields(
+                Set.of(leased.findFieldByName("partition"), leased.findFieldByName("items")));
     for (int i = 0; i < MESSAGES; i++) {
       Message message = messages.next();
 

@@ -42,6 +42,13 @@ class MessageCodecTest {
   }
 
   @Test
+  void takesAnEmptyListForAnEmptyMessage() {
+    assertThat(read(lease, " [ ] ")).isEqualTo(QueueLeaseRequest.getDefaultInstance());
+    assertThat(read(produce, "{\"items\":[[],{}]}"))
+        .isEqualTo(read(produce, "{\"items\":[{},{}]}"));
+  }
+
+  @Test
   void takesTheJsonNameAndTheProtoName() {
     assertThat(read(lease, "{\"queue_name\":\"q\",\"batch_size\":2}"))
         .isEqualTo(read(lease, "{\"queueName\":\"q\",\"batchSize\":2}"))
@@ -78,7 +85,8 @@ class MessageCodecTest {
         "",
         " ",
         "null",
-        "[]",
+        "[{}]",
+        "[] []",
         "1",
         "\"\"",
         "{",
@@ -112,7 +120,7 @@ class MessageCodecTest {
         "{\"items\":{}}",
         "{\"items\":[null]}",
         "{\"items\":[1]}",
-        "{\"items\":[[]]}",
+        "{\"items\":[[{}]]}",
         "{\"items\":\"\"}",
         "{\"items\":[{}",
         "{\"items\":[{]}",
@@ -486,7 +494,7 @@ class MessageCodecTest {
             .build();
 
     assertThat(write(MessageCodec.of(QueueLeaseResponse.getDefaultInstance()), answer))
-        .isEqualTo("{\"items\":[{}]}");
+        .isEqualTo("{\"partition\":0,\"items\":[{}]}");
     assertThat(write(item, notLeased)).isEqualTo("{\"lease_deadline\":\"0001-01-01T00:00:00Z\"}");
     assertThat(write(item, StorageItem.getDefaultInstance())).isEqualTo("{}");
   }

@@ -55,7 +55,8 @@ final class RandomMessages {
   private Message fill(Message prototype) {
     Message.Builder builder = prototype.newBuilderForType();
     for (FieldDescriptor field : builder.getDescriptorForType().getFields()) {
-      if (random.nextInt(3) == 0) {
+      // Protobuf's own JSON would write the field `json` as a string. JsonTextTest covers it.
+      if (field.getName().equals("json") || random.nextInt(3) == 0) {
         continue;
       }
       if (field.isMapField()) {

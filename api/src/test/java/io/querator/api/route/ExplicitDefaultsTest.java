@@ -23,7 +23,7 @@ final class ExplicitDefaultsTest {
     QueueDone done = QueueDone.newBuilder().addAllThen(List.of(items)).build();
     return List.of(
         QueueProduceRequest.newBuilder().addAllItems(List.of(items)).build(),
-        QueueCompleteRequest.newBuilder().addDone(done).build(),
+        QueueCompleteRequest.newBuilder().setRequestTimeout("5s").addDone(done).build(),
         QueueNextRequest.newBuilder().addDone(done).build());
   }
 

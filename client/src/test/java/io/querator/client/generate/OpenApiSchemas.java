@@ -73,7 +73,8 @@ final class OpenApiSchemas {
       return "{type: object, additionalProperties: " + jsonType(value) + "}";
     }
     return switch (field.getType()) {
-      case STRING -> "{type: string}";
+      // A schema without a type allows any JSON value.
+      case STRING -> field.getName().equals("json") ? "{}" : "{type: string}";
       case BYTES -> "{type: string, contentEncoding: base64}";
       case INT32 -> "{type: integer, format: int32}";
       case DOUBLE -> "{type: number, format: double}";

@@ -37,6 +37,9 @@ final class TypeScriptFile {
     if (field.isMapField()) {
       return "Record<string, " + type(field.getMessageType().findFieldByName("value")) + ">";
     }
+    if (field.getName().equals("json")) {
+      return "unknown";
+    }
     String element =
         switch (field.getJavaType()) {
           case STRING, BYTE_STRING, LONG, ENUM -> "string";

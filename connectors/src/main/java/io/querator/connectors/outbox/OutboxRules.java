@@ -65,10 +65,13 @@ public record OutboxRules(
     if (!given.getUtf8().isEmpty()) {
       throw Refusals.invalid("options is invalid; put 'utf8' into the column payload");
     }
+    if (given.hasJson() && !given.getJson().equals("null")) {
+      throw Refusals.invalid("options is invalid; put 'json' into the column payload");
+    }
     if (!given.getBytes().isEmpty() && !row.payload().isEmpty()) {
       throw Refusals.invalid("options is invalid; give either 'bytes' or the column payload");
     }
-    return given.toBuilder().setKind(row.kind()).setUtf8(row.payload()).build();
+    return given.toBuilder().clearJson().setKind(row.kind()).setUtf8(row.payload()).build();
   }
 
   private QueueProduceItem decode(String json) {

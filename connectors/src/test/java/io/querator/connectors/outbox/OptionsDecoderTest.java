@@ -29,6 +29,8 @@ final class OptionsDecoderTest {
           {"bytes": "AAAA\\nAP8="}                         | {"bytes": "AAAAAP8="}
           "{\\"group\\": \\"g\\"}"                         | {"group": "g"}
           null                                             | {}
+          []                                               | {}
+          "[]"                                             | {}
           """)
   void acceptsWhatDatabasesWrite(String written, String meant) {
     assertThat(OptionsDecoder.decode(written)).isEqualTo(OptionsDecoder.decode(meant));
@@ -45,7 +47,7 @@ final class OptionsDecoderTest {
         "{'group': 1",
         "{'group':",
         "{'group': 1} {}",
-        "[]",
+        "[1]",
         "'text'"
       })
   void refusesWhatIsAmbiguousOrInvalid(String json) {

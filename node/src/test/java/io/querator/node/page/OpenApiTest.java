@@ -12,6 +12,8 @@ import com.google.protobuf.Descriptors.FieldDescriptor;
 import com.google.protobuf.InvalidProtocolBufferException;
 import com.google.protobuf.Message;
 import com.google.protobuf.util.JsonFormat;
+import io.querator.api.codec.ListGate;
+import io.querator.api.codec.MessageCodec;
 import io.querator.api.field.QueueFlows;
 import io.querator.api.item.CancelHandler;
 import io.querator.api.push.PushChecks;
@@ -25,6 +27,7 @@ import io.querator.client.message.Reply;
 import io.querator.client.push.PushUrl;
 import io.querator.node.api.Documented;
 import io.querator.storage.state.cancel.Cancellation;
+import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
@@ -194,6 +197,7 @@ class OpenApiTest {
       case "string date-time" -> "timestamp";
       case "integer int32" -> "int32";
       case "number double" -> "double";
+      case " " -> "any value";
       case "boolean " -> "bool";
       case "object " -> "map of " + type.path("additionalProperties").path("type").asText();
       default -> "unknown: " + type;
@@ -221,7 +225,7 @@ class OpenApiTest {
 
   private static String jsonType(FieldDescriptor field) {
     return switch (field.getType()) {
-      case STRING -> "text";
+      case STRING -> field.getName().equals("json") ? "any value" : "text";
       case BYTES -> "base64";
       case INT32 -> "int32";
       case DOUBLE -> "double";
@@ -326,7 +330,7 @@ class OpenApiTest {
 
   @ParameterizedTest
   @MethodSource("calls")
-  void showsValidExamplesOf(Call<?, ?> call) throws InvalidProtocolBufferException {
+  void showsValidExamplesOf(Call<?, ?> call) {
     JsonNode post = post(call);
     JsonNode answer = resolve(post.path("responses").path("200"));
 
@@ -334,14 +338,14 @@ class OpenApiTest {
     assertExamples(answer.path("content").path(JSON), call.answer());
   }
 
-  private static void assertExamples(JsonNode content, Message type)
-      throws InvalidProtocolBufferException {
+  private static void assertExamples(JsonNode content, Message type) {
     assertThat(content.path("examples")).isNotEmpty();
     for (JsonNode example : content.path("examples")) {
-      Message.Builder message = type.newBuilderForType();
-      JsonFormat.parser().merge(example.path("value").toString(), message);
+      byte[] json = example.path("value").toString().getBytes(StandardCharsets.UTF_8);
+      Message message =
+          MessageCodec.of(type).decodeJson(json, json.length, ListGate.upTo(1_000)).message();
       if (!type.getDescriptorForType().getFields().isEmpty()) {
-        assertThat(message.build()).isNotEqualTo(type);
+        assertThat(message).isNotEqualTo(type);
       }
     }
   }
@@ -354,7 +358,7 @@ class OpenApiTest {
                 .toString())
         .isEqualTo(
             """
-            {"queue_name":"email-queue","items":[{"kind":"welcome-email","reference":"user-123","utf8":"{\\"email\\": \\"user@example.com\\"}"}]}\
+            {"queue_name":"email-queue","items":[{"kind":"welcome-email","reference":"user-123","json":{"email":"user@example.com"}}]}\
             """);
   }
 

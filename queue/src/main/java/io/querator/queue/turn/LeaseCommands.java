@@ -59,10 +59,13 @@ final class LeaseCommands {
   }
 
   List<ItemId> release(LeaseCommand.Release release) {
+    List<ItemId> lost = lost(release.ids());
+    if (!lost.isEmpty() && !release.partial()) {
+      return lost;
+    }
     if (release.holdMicros() > 0) {
       memory.holdUntil(turn.now() + release.holdMicros());
     }
-    List<ItemId> lost = lost(release.ids());
     Set<Lease> named = new LinkedHashSet<>();
     for (ItemId id : release.ids()) {
       ItemHead head = find(id);

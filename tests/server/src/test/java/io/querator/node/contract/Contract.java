@@ -137,9 +137,14 @@ public record Contract(
             "{'request_timeout':'7w'}");
   }
 
-  private static Rules.Builder timeoutGiven(Rules.Builder rules, String... breaches) {
-    return rules.refuses(
-        "request timeout is required; '5m' is recommended, 15m is the maximum", breaches);
+  /// The form of the payloads is checked before the queue is looked up.
+  private Rules.Builder leasing(Call<?, ?> call, String more) {
+    Rules.Builder rules =
+        Rules.of(call, "{" + name() + "," + more + "}")
+            .refuses(
+                "payload_as is invalid; must be 'bytes', 'utf8' or 'json'",
+                "{'payload_as':'JSON'}");
+    return existing(rules, "queue_name", "null", "''", "'" + BLANKS + "'");
   }
 
   private static Rules.Builder timeoutMax(Rules.Builder rules, String given, String shown) {
@@ -158,10 +163,10 @@ public record Contract(
     Rules.Builder rules =
         onQueue(Call.QUEUE_PRODUCE, "'request_timeout':'1m','items':[{'utf8':'a'}]");
     timeoutSyntax(rules);
-    timeoutGiven(rules, "{'request_timeout':'0'}", "{'request_timeout':'0s'}");
     timeoutMax(rules, "15m", "15m0s");
     timeoutMax(rules, "1h", "1h0m0s");
     timeoutMin(rules, "10ms", "10ms");
+    timeoutMin(rules, "0s", "0s");
     timeoutMin(rules, "1ns", "1ns");
     timeoutMin(rules, "-1.5s", "-1.5s");
     return rules
@@ -228,20 +233,16 @@ public record Contract(
 
   private Rules lease() {
     Rules.Builder rules =
-        onQueue(Call.QUEUE_LEASE, "'client_id':'contract','batch_size':1,'request_timeout':'11ms'");
+        leasing(Call.QUEUE_LEASE, "'client_id':'contract','batch_size':1,'request_timeout':'11ms'");
     timeoutSyntax(rules)
         .and(chains::notTopic)
-        .refuses(
-            "invalid client id; cannot be empty",
-            "{'client_id':null}",
-            "{'client_id':'" + BLANKS + "'}")
+        .refuses("invalid client id; cannot be empty", "{'client_id':'" + BLANKS + "'}")
         .refuses(
             "invalid client id; cannot be greater than '2000' characters",
             "{'client_id':'" + "é".repeat(1001) + "'}")
         .refuses("client id" + NUL, "{'client_id':'a\\u0000'}")
         .refuses(
             "invalid batch size; must be greater than zero",
-            "{'batch_size':null}",
             "{'batch_size':0}",
             "{'batch_size':-2147483648}")
         .refuses(
@@ -250,11 +251,10 @@ public record Contract(
         .refuses(
             "invalid batch size; max_lease_batch_size is 1000, but 2147483647 was requested",
             "{'batch_size':2147483647}");
-    timeoutGiven(
-        rules, "{'request_timeout':null}", "{'request_timeout':''}", "{'request_timeout':'0'}");
     timeoutMax(rules, "15m0s1ns", "15m0.000000001s");
     timeoutMax(rules, "16m", "16m0s");
     timeoutMin(rules, "10ms", "10ms");
+    timeoutMin(rules, "0", "0s");
     timeoutMin(rules, "-1s", "-1s");
     rules.refuses(
         "lease timeout is invalid; time: invalid duration \"soon\" - expected format: 30s, 8m or 1h",
@@ -274,8 +274,6 @@ public record Contract(
             "{'ids':[" + listOf(1001, "'" + leased + "'") + "]}",
             "{'ids':[" + listOf(1001, "'bad'") + "]}");
     timeoutMax(rules, "15m1s", "15m1s");
-    timeoutGiven(
-        rules, "{'request_timeout':null}", "{'request_timeout':''}", "{'request_timeout':'0'}");
     rules.refuses(
         "done is invalid; cannot be given with 'follow'",
         "{'ids':null,'follow':true,'done':[{'id':'" + leased + "'}]}");
@@ -285,13 +283,15 @@ public record Contract(
   private Rules retry() {
     Rules.Builder rules =
         impossiblePartition(
-                onQueue(Call.QUEUE_RETRY, "'partition':0,'items':[{'id':'" + leased + "'}]"))
-            .refuses(
-                "items is invalid; list of items cannot be empty", "{'items':null}", "{'items':[]}")
-            .refuses(
-                "items is invalid; max_complete_batch_size is 1000 but received 1001",
-                "{'items':[" + listOf(1001, "{'id':'" + leased + "'}") + "]}",
-                "{'items':[" + listOf(1001, "{}") + "]}");
+            onQueue(Call.QUEUE_RETRY, "'partition':0,'items':[{'id':'" + leased + "'}]"));
+    workerTimeout(rules);
+    rules
+        .refuses(
+            "items is invalid; list of items cannot be empty", "{'items':null}", "{'items':[]}")
+        .refuses(
+            "items is invalid; max_complete_batch_size is 1000 but received 1001",
+            "{'items':[" + listOf(1001, "{'id':'" + leased + "'}") + "]}",
+            "{'items':[" + listOf(1001, "{}") + "]}");
     String late = "{'items':[{'id':'" + leased + "','delay':'%s'}]}";
     rules = delay(malformedIds(rules, "'items':[{'id':'%s'}]"), "delay", late);
     rules.refuses(
@@ -339,7 +339,7 @@ public record Contract(
         .refuses("hold is invalid; cannot be negative", "{'hold':'-1s'}")
         .refuses(
             "hold is invalid; maximum is '1h0m0s' but '1h0m1s' was requested", "{'hold':'1h1s'}");
-    return malformedIds(rules, "'ids':['%s']").build();
+    return ids(rules, "released", "'partial':false,'ids':['%s']").build();
   }
 
   private Rules.Builder worker(Call<?, ?> call, String limit) {
@@ -370,13 +370,13 @@ public record Contract(
   private Rules next() {
     Rules.Builder rules =
         impossiblePartition(
-            onQueue(
+            leasing(
                 Call.QUEUE_NEXT,
                 "'partition':0,'client_id':'contract','batch_size':1,'ids':['" + leased + "']"));
     workerTimeout(rules);
     chains
         .notTopic(rules)
-        .refuses("invalid client id; cannot be empty", "{'client_id':null}")
+        .refuses("invalid client id; cannot be empty", "{'client_id':' '}")
         .refuses(
             "invalid client id; cannot be greater than '2000' characters",
             "{'client_id':'" + "é".repeat(1001) + "'}")

@@ -387,6 +387,7 @@ class ContractIT {
           "partitions is invalid; a subscription of '<q>' is behind, and could get a group's items out of order: pause the producers, and repeat the change when it has caught up",
           "time_zone is invalid; 'every' counts from midnight UTC, so for local times use 'cron', such as '0 0 * * *'",
           "item is invalid; give the payload in either 'bytes' or 'utf8'",
+          "item is invalid; give the payload in either 'json' or '<field>'",
           "name is invalid; an item cannot have more than '10000' checkpoints or signals",
           "value is invalid; the checkpoints or signals of an item cannot exceed '16777216' bytes",
           "name is invalid; an item cannot have more than '64' unfinished loops",

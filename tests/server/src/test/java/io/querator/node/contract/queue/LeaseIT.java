@@ -602,7 +602,7 @@ class LeaseIT {
     Answer stats = api.json(Call.QUEUE_STATS.path(), "{'queue_name':'" + queue.name() + "'}");
 
     assertThat(json.path("queue_name").asText()).isEqualTo(queue.name());
-    assertThat(json.has("partition")).isFalse();
+    assertThat(json.path("partition")).hasToString("0");
     assertThat(item.path("bytes").asText()).isEqualTo("cGF5bG9hZA==");
     assertThat(id).hasSize(27);
     assertThat(Instant.parse(item.path("lease_deadline").asText())).isAfter(Instant.now());
