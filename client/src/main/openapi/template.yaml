@@ -1414,6 +1414,7 @@ calls:
       a-node: {"node":"a"}
     errors:
       - $ref: '#/components/x-messages/transport'
+      - 400 last active node; start or undrain a node other than '<n>' first, or use force
       - 400 node is invalid; node cannot be empty
       - 400 node does not exist; no such node named '<n>'
       - 454 cluster has no leader; try again later
@@ -1605,6 +1606,7 @@ calls:
       ada: {"id":"38j2WTwJsQKcKBGiDlBIgMHJnMb"}
     errors:
       - $ref: '#/components/x-messages/transport'
+      - 400 last admin key; create another key with all permissions first, or use force
       - 403 access denied
       - 453 user does not exist; '<id>' was not found
       - 454 internal error, try your request again
@@ -1660,6 +1662,7 @@ calls:
       by-id: {"id":"38j2WTwJsQKcKBGiDlBIgMHJnMb"}
     errors:
       - $ref: '#/components/x-messages/transport'
+      - 400 last admin key; create another key with all permissions first, or use force
       - 403 access denied
       - 401 api key does not exist
       - 454 internal error, try your request again
@@ -1774,6 +1777,7 @@ calls:
       ada-as-clerk: {"namespace":"shop","role_name":"clerk","user_id":"38j2WTwJsQKcKBGiDlBIgMHJnMb"}
     errors:
       - $ref: '#/components/x-messages/transport'
+      - 400 last admin key; create another key with all permissions first, or use force
       - 400 user_id is invalid; '<u>' cannot contain ':' character
       - 403 access denied
       - 453 role does not exist; '<ns>:<n>' was not found

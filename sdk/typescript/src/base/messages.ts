@@ -330,6 +330,7 @@ export interface QueueReloadRequest {
 
 export interface ClusterNodeRequest {
   node?: string;
+  force?: boolean;
 }
 
 export interface PartitionsMoveRequest {
@@ -1057,6 +1058,7 @@ export interface UsersListResponse {
 
 export interface UsersDeleteRequest {
   id?: string;
+  force?: boolean;
 }
 
 export interface APIKeyMetadata {
@@ -1102,6 +1104,7 @@ export interface APIKeysListResponse {
 
 export interface APIKeysDeleteRequest {
   id?: string;
+  force?: boolean;
 }
 
 export interface Role {
@@ -1165,6 +1168,7 @@ export interface RoleBindingDeleteRequest {
   namespace?: string;
   role_name?: string;
   user_id?: string;
+  force?: boolean;
 }
 
 export interface RoleBindingsListRequest {

@@ -51,13 +51,10 @@ public final class AccessCalls {
         Call.NAMESPACES_DELETE, (request, who) -> deleteNamespace(request.getName(), who));
     binder.onRead(Call.NAMESPACES_LIST, reads(AccessLists::namespaces));
     binder.onChange(Call.USERS_CREATE, changes(UserCalls::create));
-    binder.onChange(
-        Call.USERS_DELETE, changes((request, asking) -> UserCalls.delete(request.getId(), asking)));
+    binder.onChange(Call.USERS_DELETE, changes(UserCalls::delete));
     binder.onRead(Call.USERS_LIST, reads(AccessLists::users));
     binder.onChange(Call.APIKEYS_CREATE, changes(KeyCalls::create));
-    binder.onChange(
-        Call.APIKEYS_DELETE,
-        changes((request, asking) -> KeyCalls.delete(request.getId(), asking)));
+    binder.onChange(Call.APIKEYS_DELETE, changes(KeyCalls::delete));
     binder.onRead(
         Call.APIKEYS_LIST,
         reads((request, asking) -> AccessLists.keys(request, data.uses()::all, asking)));

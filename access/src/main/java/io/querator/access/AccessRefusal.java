@@ -30,6 +30,12 @@ public final class AccessRefusal extends RuntimeException {
     return new AccessRefusal(ReplyCode.BAD_REQUEST, text);
   }
 
+  /// @param consequence what happens if the request is repeated with `force`
+  static AccessRefusal needsForce(String text, String consequence) {
+    return new AccessRefusal(
+        ReplyCode.BAD_REQUEST, text, Map.of("field", "force", "advice", consequence));
+  }
+
   static AccessRefusal missing(String what, String name) {
     return new AccessRefusal(
         ReplyCode.REQUEST_FAILED, what + " does not exist; '" + name + "' was not found");

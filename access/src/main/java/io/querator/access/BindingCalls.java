@@ -51,6 +51,6 @@ final class BindingCalls {
     if (binding == null) {
       throw AccessRefusal.missing("role binding", namespace + ":" + user + ":" + role.id());
     }
-    return Decision.done(Edit.remove(binding));
+    return LastAdminKey.protect(Decision.done(Edit.remove(binding)), request.getForce(), asking);
   }
 }

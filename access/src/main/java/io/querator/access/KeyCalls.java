@@ -16,6 +16,7 @@ import io.querator.client.Permission;
 import io.querator.client.Text;
 import io.querator.client.message.APIKeyCreateRequest;
 import io.querator.client.message.APIKeyCreateResponse;
+import io.querator.client.message.APIKeysDeleteRequest;
 import io.querator.client.message.Reply;
 import io.querator.storage.catalog.NamePattern;
 import java.time.Duration;
@@ -154,12 +155,12 @@ final class KeyCalls {
     return scope == null || scope.keyTag().isEmpty() ? KeyText.DEFAULT_TAG : scope.keyTag();
   }
 
-  static Decision<Reply> delete(String id, Asking asking) {
+  static Decision<Reply> delete(APIKeysDeleteRequest request, Asking asking) {
     asking.check(Permission.APIKEY_DELETE, Limits.SYSTEM_NAMESPACE);
-    ApiKey key = asking.book().keys().get(id);
+    ApiKey key = asking.book().keys().get(request.getId());
     if (key == null) {
       throw AccessRefusal.unknownKey();
     }
-    return Decision.done(Edit.remove(key));
+    return LastAdminKey.protect(Decision.done(Edit.remove(key)), request.getForce(), asking);
   }
 }

@@ -11,6 +11,7 @@ import io.querator.client.Permission;
 import io.querator.client.message.Reply;
 import io.querator.client.message.UserCreateRequest;
 import io.querator.client.message.UserCreateResponse;
+import io.querator.client.message.UsersDeleteRequest;
 import java.util.ArrayList;
 import java.util.List;
 
@@ -45,7 +46,8 @@ final class UserCalls {
 
   /// Deletes a user. The user's keys are deleted first, so that a partial write cannot leave keys
   /// without their user.
-  static Decision<Reply> delete(String id, Asking asking) {
+  static Decision<Reply> delete(UsersDeleteRequest request, Asking asking) {
+    String id = request.getId();
     asking.check(Permission.USER_DELETE, Limits.SYSTEM_NAMESPACE);
     AccessBook book = asking.book();
     User user = book.user(id);
@@ -60,6 +62,6 @@ final class UserCalls {
     if (!user.equals(User.ANONYMOUS)) {
       edits.add(Edit.remove(user));
     }
-    return Decision.done(edits);
+    return LastAdminKey.protect(Decision.done(edits), request.getForce(), asking);
   }
 }

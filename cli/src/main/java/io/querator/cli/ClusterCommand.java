@@ -3,7 +3,6 @@ package io.querator.cli;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import io.querator.cli.shell.CommandFailure;
 import io.querator.cli.shell.ExitStatus;
 import io.querator.cli.shell.Json;
 import io.querator.cli.shell.Shell;
@@ -82,32 +81,20 @@ final class ClusterCommand extends OperatorCommand {
   }
 
   @Command(description = "move all partitions of a node to the other nodes")
-  void drain(@Parameters(paramLabel = "NODE") String node)
-      throws IOException, InterruptedException {
-    ClusterNodeRequest request = ClusterNodeRequest.newBuilder().setNode(node).build();
+  void drain(
+      @Parameters(paramLabel = "NODE") String node,
+      @Option(names = "--force", description = "drain it even if no other node is active")
+          boolean force) {
+    ClusterNodeRequest request =
+        ClusterNodeRequest.newBuilder().setNode(node).setForce(force).build();
     client().drainNode(request);
     output()
         .done(
-            hasOtherActiveNode(node)
-                ? "the others take what " + node + " owns; see querator cluster status"
-                : "%1$s is drained, but no other node is active. No node is ready, /health fails and new queues are not served until you run: querator cluster undrain %1$s"
-                    .formatted(node),
+            force
+                ? "%1$s is drained. If no other node is active, no node is ready until you run: querator cluster undrain %1$s"
+                    .formatted(node)
+                : "the others take what " + node + " owns; see querator cluster status",
             Json.of(request));
-  }
-
-  /// Returns true if the status cannot be read: the drain has succeeded, so the command must too.
-  private boolean hasOtherActiveNode(String name) throws IOException, InterruptedException {
-    try {
-      return Json.parse(connection().send("/cluster", null))
-          .path("nodes")
-          .valueStream()
-          .anyMatch(node ->
-              !node.path("name").asText().equals(name)
-                  && node.path("state").asText().equals("active"));
-    } catch (CommandFailure e) {
-      output().note("cannot check for other active nodes: " + e.getMessage());
-      return true;
-    }
   }
 
   @Command(description = "allow a drained node to own partitions again")

@@ -176,7 +176,11 @@ final class KeysCommand extends NodeCommand {
   void delete(
       @Parameters(paramLabel = "ID") String id,
       @Option(names = "--dry-run", description = "only show which key would be deleted")
-          boolean dryRun) {
+          boolean dryRun,
+      @Option(
+              names = "--force",
+              description = "delete it even if it is the last key with all permissions")
+          boolean force) {
     JsonNode result = Json.object().put("id", id).put("dry_run", dryRun);
     if (dryRun) {
       APIKeyMetadata key =
@@ -186,7 +190,7 @@ final class KeysCommand extends NodeCommand {
               .orElseThrow(() -> new CommandFailure(ExitStatus.FAILED, "no key has this id"));
       output().done("would delete the key '" + key.getName() + "'", result);
     } else {
-      client().deleteKey(APIKeysDeleteRequest.newBuilder().setId(id).build());
+      client().deleteKey(APIKeysDeleteRequest.newBuilder().setId(id).setForce(force).build());
       output().done("no node takes this key any more", result);
     }
   }

@@ -2859,6 +2859,7 @@ paths:
         '500': {$ref: '#/components/responses/InternalError'}
       x-messages:
         - $ref: '#/components/x-messages/transport'
+        - 400 last active node; start or undrain a node other than '<n>' first, or use force
         - 400 node is invalid; node cannot be empty
         - 400 node does not exist; no such node named '<n>'
         - 454 cluster has no leader; try again later
@@ -3373,6 +3374,7 @@ paths:
         '500': {$ref: '#/components/responses/InternalError'}
       x-messages:
         - $ref: '#/components/x-messages/transport'
+        - 400 last admin key; create another key with all permissions first, or use force
         - 403 access denied
         - 453 user does not exist; '<id>' was not found
         - 454 internal error, try your request again
@@ -3514,6 +3516,7 @@ paths:
         '500': {$ref: '#/components/responses/InternalError'}
       x-messages:
         - $ref: '#/components/x-messages/transport'
+        - 400 last admin key; create another key with all permissions first, or use force
         - 403 access denied
         - 401 api key does not exist
         - 454 internal error, try your request again
@@ -3824,6 +3827,7 @@ paths:
         '500': {$ref: '#/components/responses/InternalError'}
       x-messages:
         - $ref: '#/components/x-messages/transport'
+        - 400 last admin key; create another key with all permissions first, or use force
         - 400 user_id is invalid; '<u>' cannot contain ':' character
         - 403 access denied
         - 453 role does not exist; '<ns>:<n>' was not found
@@ -6199,6 +6203,12 @@ components:
           x-protobuf-name: node
           x-protobuf-number: 1
           x-protobuf-type: string
+        force:
+          description: For `cluster.drain`, drain the node even if no other node is active.
+          type: boolean
+          x-protobuf-name: force
+          x-protobuf-number: 850
+          x-protobuf-type: bool
     PartitionsMoveRequest:
       type: object
       x-protobuf-message: querator.PartitionsMoveRequest
@@ -9039,23 +9049,25 @@ components:
           x-protobuf-number: 2
           x-protobuf-type: string
         kind:
-          description: A substring of the kind. `reference` and `error` work the same way; `*` as `error` matches any error.
+          description: The whole kind, in which `*` matches any text.
           type: string
           x-protobuf-name: kind
           x-protobuf-number: 3
           x-protobuf-type: string
         reference:
+          description: The whole reference, in which `*` matches any text.
           type: string
           x-protobuf-name: reference
           x-protobuf-number: 4
           x-protobuf-type: string
         error:
+          description: A substring of the last error. `*` matches any error.
           type: string
           x-protobuf-name: error
           x-protobuf-number: 5
           x-protobuf-type: string
         texts:
-          description: Each text must be a substring of the payload, or the item's current id, first id or `message_id`. At most 10 texts of 256 bytes each.
+          description: Each text must be a substring of the payload, or the item's reference, current id, first id or `message_id`. At most 10 texts of 256 bytes each.
           type: array
           items: {type: string}
           x-protobuf-name: texts
@@ -9853,6 +9865,12 @@ components:
           x-protobuf-name: id
           x-protobuf-number: 1
           x-protobuf-type: string
+        force:
+          description: Make the change even if no API key with all permissions is left afterwards.
+          type: boolean
+          x-protobuf-name: force
+          x-protobuf-number: 850
+          x-protobuf-type: bool
     APIKeyMetadata:
       description: An API key, without its secret.
       type: object
@@ -10050,6 +10068,12 @@ components:
           x-protobuf-name: id
           x-protobuf-number: 1
           x-protobuf-type: string
+        force:
+          description: Make the change even if no API key with all permissions is left afterwards.
+          type: boolean
+          x-protobuf-name: force
+          x-protobuf-number: 850
+          x-protobuf-type: bool
     Role:
       description: A set of permissions that a binding grants to a user.
       type: object
@@ -10278,6 +10302,12 @@ components:
           x-protobuf-name: userId
           x-protobuf-number: 3
           x-protobuf-type: string
+        force:
+          description: Make the change even if no API key with all permissions is left afterwards.
+          type: boolean
+          x-protobuf-name: force
+          x-protobuf-number: 850
+          x-protobuf-type: bool
     RoleBindingsListRequest:
       type: object
       x-protobuf-message: querator.RoleBindingsListRequest

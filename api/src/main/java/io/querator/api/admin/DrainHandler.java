@@ -10,6 +10,7 @@ import io.querator.client.Text;
 import io.querator.client.message.ClusterNodeRequest;
 import io.querator.client.message.Reply;
 import io.querator.cluster.NodeId;
+import io.querator.cluster.OwnershipView;
 import io.querator.cluster.member.ClusterMember;
 
 /// Handles `cluster.drain` and `cluster.undrain`.
@@ -25,11 +26,26 @@ public record DrainHandler(ClusterMember member, boolean draining)
     if (!isThere(member, name)) {
       throw Refusals.invalid("node does not exist; no such node named '" + name + "'");
     }
+    if (draining && !request.getForce() && isLastActive(new NodeId(name))) {
+      throw Refusals.invalidField(
+          "last active node; start or undrain a node other than '%s' first, or use force"
+              .formatted(name),
+          "force",
+          "No other node is active. No node would be ready, /health would fail, and new queues"
+              + " would not be served until a node is undrained.");
+    }
     if (!member.drain(new NodeId(name), draining)) {
       throw ReplyException.retry(
           RefusalCode.NO_LEADER, "cluster has no leader; try again later", Outcome.UNKNOWN);
     }
     return Refusals.DONE;
+  }
+
+  private boolean isLastActive(NodeId node) {
+    OwnershipView view = member.view();
+    return !view.draining().contains(node)
+        && view.members().stream()
+            .allMatch(one -> one.id().equals(node) || view.draining().contains(one.id()));
   }
 
   private static boolean isThere(ClusterMember member, String name) {

@@ -22,6 +22,7 @@ import io.querator.service.browse.ListedItem;
 import io.querator.service.stats.PartitionReport;
 import io.querator.storage.Micros;
 import io.querator.storage.PartitionKey;
+import io.querator.storage.catalog.NamePattern;
 import io.querator.storage.item.ErrorCause;
 import io.querator.storage.item.ItemExtra;
 import io.querator.storage.item.ItemHead;
@@ -251,8 +252,8 @@ record ItemQuery(
     ItemExtra extra = item.extra();
     return hasAge(item.head())
         && (state != State.KEPT || outcomes.contains(listed.phase()))
-        && item.content().kind().contains(request.getKind())
-        && item.content().reference().contains(request.getReference())
+        && fits(request.getKind(), item.content().kind())
+        && fits(request.getReference(), item.content().reference())
         && ErrorCause.contains(extra.error(), request.getError())
         && (!request.hasCause() || ErrorCause.matches(request.getCause(), extra.error()))
         && (request.getTenant().isEmpty() || request.getTenant().equals(extra.flow().tenant()))
@@ -262,6 +263,10 @@ record ItemQuery(
         && (request.getSchedule().isEmpty()
             || request.getSchedule().equals(extra.headers().get(RunItems.NAME_HEADER)))
         && (texts.isEmpty() || hasTexts(listed));
+  }
+
+  private static boolean fits(String filter, String text) {
+    return filter.isEmpty() || new NamePattern(filter).matches(text);
   }
 
   /// Converts a match to its search result.
@@ -277,9 +282,10 @@ record ItemQuery(
     String id = listed.id().toString();
     String noted = listed.item().extra().origin();
     String origin = noted.isEmpty() ? id : noted;
-    List<String> ids = List.of(id, origin);
+    String reference = new String(listed.item().content().reference().getBytes(UTF_8), ISO_8859_1);
+    List<String> names = List.of(id, origin, reference);
     return texts.stream()
         .allMatch(
-            text -> payload.contains(text) || ids.contains(text) || MessageId.isOf(text, origin));
+            text -> payload.contains(text) || names.contains(text) || MessageId.isOf(text, origin));
   }
 }

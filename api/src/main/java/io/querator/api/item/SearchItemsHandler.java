@@ -11,6 +11,7 @@ import io.querator.api.job.ItemSearches;
 import io.querator.api.route.PartitionCall;
 import io.querator.api.route.Routes;
 import io.querator.client.Call;
+import io.querator.client.RefusalCode;
 import io.querator.client.message.FoundItem;
 import io.querator.client.message.QueueOverview;
 import io.querator.client.message.StorageItemsSearchRequest;
@@ -83,6 +84,12 @@ public final class SearchItemsHandler
   public StorageItemsSearchResponse handle(
       StorageItemsSearchRequest request, RequestContext context) {
     ServedQueue queue = queues.find(request.getQueueName(), context.access());
+    // Previous release: its owners take a `*` literally, and would report no matches.
+    if ((request.getKind() + request.getReference()).contains("*")
+        && !queues.service().allNodesAreNew()) {
+      throw Refusals.invalid(
+          RefusalCode.TOO_OLD, "* cannot be used; a node of the cluster is too old");
+    }
     List<PartitionSlot> searched = queue.partitions();
     StorageItemsSearchResponse response = searchQueue(queue, request, context);
     if ((request.getTenant().isEmpty() && request.getAncestorTenant().isEmpty())

@@ -550,7 +550,17 @@ public final class Cluster implements AutoCloseable {
 
   /// Has the other nodes take the partitions of a node.
   public void drain(String name) throws InterruptedException {
-    onceHeardOf(() -> operator.drainNode(request(name)));
+    onceHeardOf(() -> {
+      try {
+        operator.drainNode(request(name));
+      } catch (QueratorException e) {
+        if (!"force".equals(e.details().get("field"))) {
+          throw e;
+        }
+        // Other faults have left no other active node. The previous release refuses `force`.
+        operator.drainNode(request(name).toBuilder().setForce(true).build());
+      }
+    });
   }
 
   /// Lets a node own partitions again.

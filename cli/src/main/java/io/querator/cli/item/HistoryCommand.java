@@ -75,13 +75,13 @@ public final class HistoryCommand extends NodeCommand {
   @Option(
       names = "--kind",
       paramLabel = "TEXT",
-      description = "only items whose kind contains this")
+      description = "only items of this kind; * matches any text")
   private String kind = "";
 
   @Option(
       names = "--reference",
       paramLabel = "TEXT",
-      description = "only items whose reference contains this")
+      description = "only items with this reference; * matches any text")
   private String reference = "";
 
   @Option(

@@ -4,7 +4,7 @@ import static java.util.Objects.requireNonNull;
 
 import com.fasterxml.jackson.annotation.JsonValue;
 
-/// A pattern for queue names, in which `*` matches any text.
+/// A pattern for names, such as those of queues, in which `*` matches any text.
 public record NamePattern(@JsonValue String text) {
   public NamePattern {
     requireNonNull(text, "text");

@@ -14,7 +14,10 @@ final class DrainCommandIT {
     try (TestServer server = TestServer.start("--name=only")) {
       User user = User.of(server.uri(), home);
 
-      String note = user.ok("cluster drain only").err();
+      assertThat(user.run("cluster drain only").err()).contains("last active node", "use force");
+      assertThat(server.api().get("/health").status()).isEqualTo(200);
+
+      String note = user.ok("cluster drain --force only").err();
 
       assertThat(note).contains("no other node is active", "querator cluster undrain only");
       await().atMost(User.PATIENCE).until(() -> server.api().get("/health").status() == 503);

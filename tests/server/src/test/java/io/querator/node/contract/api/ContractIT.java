@@ -341,6 +341,7 @@ class ContractIT {
           "access denied; '<host>' is not a name of this node, see access.hosts",
           "access denied; the request comes from another site",
           "access denied",
+          "last admin key; create another key with all permissions first, or use force",
           "namespace cannot be created; there are too many",
           "user cannot be created; there are too many",
           "api key cannot be created; there are too many",

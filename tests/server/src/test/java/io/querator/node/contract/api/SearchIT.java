@@ -63,8 +63,12 @@ class SearchIT {
 
     assertThat(kinds(queue, all -> all)).containsExactly("plain", "failed");
     assertThat(kinds(queue, all -> all.setState("scheduled"))).containsExactly("later");
-    assertThat(kinds(queue, all -> all.setKind("lai"))).containsExactly("plain");
-    assertThat(kinds(queue, all -> all.setReference("user"))).containsExactly("plain");
+    assertThat(kinds(queue, all -> all.setKind("lai"))).isEmpty();
+    assertThat(kinds(queue, all -> all.setKind("plain"))).containsExactly("plain");
+    assertThat(kinds(queue, all -> all.setKind("*lai*"))).containsExactly("plain");
+    assertThat(kinds(queue, all -> all.setReference("user"))).isEmpty();
+    assertThat(kinds(queue, all -> all.setReference("user*"))).containsExactly("plain");
+    assertThat(kinds(queue, all -> all.addTexts("user-1"))).containsExactly("plain");
     assertThat(kinds(queue, all -> all.setError("d o"))).containsExactly("failed");
     assertThat(kinds(queue, all -> all.setError("*"))).containsExactly("failed");
     assertThat(kinds(queue, all -> all.addTexts("für").addTexts("Bob"))).containsExactly("failed");
