@@ -24,7 +24,10 @@ final class ChainReasons {
       boolean paused = target != null && target.record().definition().pause().produce();
       String state = paused ? "paused" : "unavailable";
       String advice =
-          paused ? "Resume that queue." : "Ask queue.explain about that queue. " + IF_RECREATED;
+          paused
+              ? "Resume that queue."
+              : "Open that queue in the dashboard, or run `querator explain` for it. "
+                  + IF_RECREATED;
       if (target == null && !queues.isDamaged(stats.waitsFor())) {
         state = "deleted";
         advice = "Give this queue a dead_queue, which then gets those items.";

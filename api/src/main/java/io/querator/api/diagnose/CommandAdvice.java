@@ -25,6 +25,7 @@ record CommandAdvice(String queue) {
 
   private String ofQueue(String code, String id) {
     return switch (code) {
+      case Reasons.PAUSED, Reasons.DELIVERIES_HELD -> "Use " + command("queues resume", "") + ".";
       case "join_blocked" -> "For details, run " + command("explain", "", id) + ".";
       case FlowReasons.GROUP_BLOCKED ->
           "Run it now with "
@@ -52,8 +53,7 @@ record CommandAdvice(String queue) {
       case "part_dead" -> "Use " + command("repair", " --retry-parts", id) + ".";
       case "part_blocked" ->
           "To look for dead parts at every depth, run " + command("repair", "", id) + ".";
-      case "part_missing" ->
-          "Use " + command("retry", "", id) + " or " + command("cancel", "", id) + ".";
+      case "part_missing" -> "To cancel it, run " + command("cancel", "", id) + ".";
       case "waiting_for_signal" ->
           found.getItem().getUntilList().stream()
               .findFirst()

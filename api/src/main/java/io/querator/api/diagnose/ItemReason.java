@@ -70,7 +70,7 @@ final class ItemReason {
               REDRIVEN,
               0,
               "It is on the way to another queue, by a redrive.",
-              "See redrives.list, and look for its origin there.");
+              "Look for its origin in that queue.");
     };
   }
 
@@ -138,9 +138,9 @@ final class ItemReason {
         0,
         "The queue has no item with this id: it was completed, deleted or died, or it came back to"
             + " the queue under a new id.",
-        "Look for its reference or origin in storage/items.list"
+        "Search the queue's items for its reference or origin"
             + (deadQueue.isEmpty()
                 ? "."
-                : ", also of the dead queue " + Words.quoted(deadQueue) + "."));
+                : ", and also those of the dead-letter queue " + Words.quoted(deadQueue) + "."));
   }
 }

@@ -125,7 +125,7 @@ record PushReasons(PushTarget target, @Nullable PushStatus status, QueueConditio
                 reason.getCount(),
                 "The queue has reached its limit of %s at a time."
                     .formatted(Words.count(target.inFlight(), "request")),
-                "Raise in_flight with push.put, or make the receivers respond faster.")
+                "Raise in_flight with `querator push put`, or make the receivers respond faster.")
             : Reasons.reason(
                 Reasons.BUSY,
                 reason.getCount(),

@@ -228,7 +228,8 @@ record Reasons(QueueCondition queue, List<QueueReason> heldBack) {
                 + (pause.produce() ? ", and takes no new ones." : ".")
             : "The queue is paused for producers: it takes no new items.";
     String note = pause.note().isEmpty() ? "" : " The note says: " + pause.note();
-    return reason(PAUSED, queue.stats().waiting(), what + note, "End the pause with queue.resume.");
+    return reason(
+        PAUSED, queue.stats().waiting(), what + note, "Resume the queue to end the pause.");
   }
 
   /// Returns the partitions in which a worker has released items with `hold`.
@@ -245,7 +246,7 @@ record Reasons(QueueCondition queue, List<QueueReason> heldBack) {
             .formatted(
                 Words.partitions(partitions.stream().map(PartitionReport::index).toList()),
                 Words.time(Micros.duration(Math.max(0, end - queue.now())))),
-        "Workers usually ask for a hold when they meet a rate limit. Deliveries resume by themselves, or at once after queue.resume.");
+        "Workers usually ask for a hold when they meet a rate limit. Deliveries resume by themselves, or at once if you resume the queue.");
   }
 
   private static QueueReason storageAway(String storage, List<Unserved> partitions) {

@@ -34,7 +34,7 @@ record SubscriptionReasons(Queues queues, ServedQueue queue, QueueCondition cond
               "A subscription is %s behind. Items stay until it has copied them, even beyond the keep of %s, so the table grows."
                   .formatted(
                       Words.time(Micros.duration(stats.behindMicros())), Words.time(rule.keep())),
-              "Find it with subscriptions.list. Make its queue accept items, or delete the subscription."));
+              "Find it with `querator subscriptions ls`. Make its queue accept items, or delete the subscription."));
     }
     rule.subscriptions().stream()
         .flatMap(one -> of(one).stream())
@@ -92,7 +92,7 @@ record SubscriptionReasons(Queues queues, ServedQueue queue, QueueCondition cond
                 "The items of a topic are copied, not leased. They are kept for %s."
                     .formatted(Words.time(rule.keep())),
                 subscriptions == 0
-                    ? "Subscribe a queue with subscriptions.put. Give it a since to copy the kept items too."
+                    ? "Subscribe a queue with `querator subscriptions put`. Add --since to copy the kept items too."
                     : "Run workers on the queues that subscribe to it."));
     if (!condition.pause().lease() && condition.unserved().size() < queue.partitions().size()) {
       answer.setAnswer(

@@ -111,7 +111,8 @@ final class WorkflowReasons {
   static String advice(Obstacle obstacle) {
     return switch (obstacle) {
       case PART_DEAD -> "Fix the cause, and then redrive the dead parts.";
-      case PART_MISSING -> "Run the item now to continue without the missing parts, or cancel it.";
+      case PART_MISSING ->
+          "Cancel the job, or continue without the missing parts with Stop waiting in the dashboard.";
       case PART_BEHIND_ANCESTOR ->
           "Cancel those parts, and change the code to give them another group.";
       case PART_BLOCKED -> "Ask about those parts to find the cause.";

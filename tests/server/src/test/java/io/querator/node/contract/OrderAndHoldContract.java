@@ -213,7 +213,7 @@ public abstract class OrderAndHoldContract {
     var waiting =
         CompletableFuture.supplyAsync(() -> worker.lease(queue), Thread::startVirtualThread);
     assertThat(awaitReason(queue, "deliveries_held").getAdvice())
-        .contains("rate limit", "queue.resume");
+        .contains("rate limit", "querator queues resume");
     assertDeliversNothing(queue);
 
     resume(queue);
