@@ -24,7 +24,7 @@ import picocli.CommandLine.Parameters;
     name = "apply",
     description = {
       "declare queues, topics, subscriptions, schedules and push settings from a YAML file",
-      "It checks the whole file before it changes anything, and never deletes. 'querator definitions' prints the format."
+      "It checks the whole file before it changes anything, and never deletes a definition. A lower keep does delete kept items. 'querator definitions' prints the format."
     })
 public final class ApplyCommand extends NodeCommand {
   @Parameters(paramLabel = "FILE", description = "the YAML file, or - for stdin")

@@ -26,6 +26,7 @@ import picocli.CommandLine.Parameters;
     description = {
       "cancel waiting or running jobs, together with their parts",
       "%nIt prints the state of each job. A running job is cancelling until its worker has stopped."
+          + " If its kind has a failure handler, that handler runs."
           + " If jobs are unknown or had already ended, the exit status is 3, or 1 if none was cancelled."
     },
     footer = {

@@ -78,9 +78,12 @@ public final class QueuesCommand extends NodeCommand {
               paramLabel = "NAME",
               defaultValue = "",
               description = "the namespace of the queue")
-          String namespace) {
+          String namespace,
+      @Mixin HistoryLoss history)
+      throws IOException {
     QueuesPutRequest queue = request(name).setNamespace(namespace).build();
     QueuesPutRequest request = options.addTo(queue.toBuilder()).build();
+    history.confirm(client(), output(), request);
     QueuesPutResponse response =
         options.hasFlow() ? edits().putIntoFlow(queue, options::addTo) : client().putQueue(request);
     switch (response.getResult()) {
@@ -142,7 +145,12 @@ public final class QueuesCommand extends NodeCommand {
   }
 
   @Command(description = "change the given settings and keep the others")
-  void edit(@Parameters(paramLabel = "QUEUE") String name, @Mixin QueueOptions options) {
+  void edit(
+      @Parameters(paramLabel = "QUEUE") String name,
+      @Mixin QueueOptions options,
+      @Mixin HistoryLoss history)
+      throws IOException {
+    history.confirm(client(), output(), options.addTo(request(name)).build());
     QueueEdits.Edit edit = edits().update(name, stored -> edited(stored, options), this::update);
     QueueInfo before = edit.before();
     QueueInfo queue = edit.after();

@@ -87,8 +87,13 @@ final class CommandsIT {
     user.ok("work videos -n 1 --split segments --result -- printenv QUERATOR_ITEM_PARTS_OK");
 
     assertThat(user.ok("wait videos " + id).out()).isEqualTo("true\n");
-    assertThat(user.ok("history videos --reference holi -o json").each("origin"))
+    assertThat(user.ok("history videos --reference holi* -o json").each("origin"))
         .containsExactly(id);
+    assertThat(user.ok("history videos --reference holi -o json").each("origin")).isEmpty();
+    for (String lower : List.of("edit videos --keep 0s", "put videos --keep 1ms")) {
+      assertThat(user.run("queues " + lower).err()).contains("would delete 1 kept item of videos");
+    }
+    user.ok("queues edit videos --keep 59m"); // This deletes nothing yet.
     user.ok("produce videos again");
     user.ok("work videos -e --then uploads -- cat");
     assertThat(user.items("uploads", "utf8")).containsExactly("again");

@@ -152,8 +152,8 @@ final class TenantCommandsIT {
   void erasesFollowUpsInEveryStateAfterTheirAncestorsAreGone() {
     String mails = queue("mails");
     String copies = queue("copies");
-    user.ok("queues edit --keep 0s", jobs);
-    user.ok("queues edit --keep 0s", parts);
+    user.ok("queues edit --yes --keep 0s", jobs);
+    user.ok("queues edit --yes --keep 0s", parts);
     user.ok("subscriptions put", mails, "--to", copies);
     api(
         "queues.put",
