@@ -28,7 +28,9 @@ class LastAdminKeyTest {
   }
 
   private static void assertRefused(ThrowingCallable call) {
-    assertThatThrownBy(call).isInstanceOf(AccessRefusal.class).hasMessageContaining("last admin key");
+    assertThatThrownBy(call)
+        .isInstanceOf(AccessRefusal.class)
+        .hasMessageContaining("last admin key");
   }
 
   @Test
@@ -63,7 +65,8 @@ class LastAdminKeyTest {
     var deletion = UsersDeleteRequest.newBuilder().setId(user);
 
     access.call(Call.ROLEBINDINGS_DELETE, role.setRoleName("PublicViewer").build(), ada);
-    assertRefused(() -> access.call(Call.ROLEBINDINGS_DELETE, role.setRoleName("Admin").build(), ada));
+    assertRefused(
+        () -> access.call(Call.ROLEBINDINGS_DELETE, role.setRoleName("Admin").build(), ada));
     assertRefused(() -> access.call(Call.USERS_DELETE, deletion.build(), ada));
     access.call(Call.USERS_DELETE, deletion.setForce(true).build(), ada);
 

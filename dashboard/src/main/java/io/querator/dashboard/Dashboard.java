@@ -37,6 +37,7 @@ public final class Dashboard {
     "dialogs/delete-items.js",
     "dialogs/dialog.js",
     "dialogs/queue-actions.js",
+    "dialogs/queue-settings.js",
     "dialogs/redrive.js",
     "dialogs/repair.js",
     "dialogs/retry.js",

@@ -2,9 +2,9 @@
 // Makes and deletes keys, users and roles, each as a question.
 import { html, nothing } from '../lit-html.js';
 import { call } from '../data/api.js';
-import { ask, field, keep, text, tick } from './dialog.js';
+import { ask, callOrForce, field, given, keep, text, tick } from './dialog.js';
 import { copyButton } from '../shared/widgets.js';
-import { SYSTEM } from '../data/permissions.js';
+import { SYSTEM, me } from '../data/permissions.js';
 import { go, link } from '../frame/router.js';
 
 /** @typedef {import('../types.js').User} User */
@@ -25,11 +25,10 @@ export function newKey(users, namespaces) {
     const permissions = USES.find(([name]) => name === values.use)?.[2];
     const queues = values.queues.split(/[\s,]+/).filter(Boolean);
     return {
-      name: values.name,
+      ...given({ name: values.name, expires_in: values.expires_in }, { names: ['name'], durations: ['expires_in'] }),
       ...(permissions ? { permissions } : { user_id: values.use }),
       ...(queues.length > 0 ? { queues } : {}),
       ...(values.scope ? { namespace_scope: values.scope } : {}),
-      ...(values.expires_in ? { expires_in: values.expires_in } : {}),
     };
   };
   ask({
@@ -43,7 +42,7 @@ export function newKey(users, namespaces) {
         ? field('scope', 'Namespace', html`<select id="scope" @change=${keep(values, 'scope')}><option value="">all</option>${namespaces.map(name => html`<option value=${name}>${name}</option>`)}</select>`)
         : nothing}
       ${field('queues', 'Queues', text(values, 'queues', { placeholder: 'all' }), 'such as orders-*, where * matches any text')}
-      ${field('expires_in', 'Expires in', text(values, 'expires_in', { placeholder: 'never' }), 'such as 2160h')}`,
+      ${field('expires_in', 'Expires in', text(values, 'expires_in', { placeholder: 'never' }), 'such as 90 d')}`,
     button: () => 'Create',
     request: () => ['apikeys.create', request()],
     run: async () => shown((await call('apikeys.create', request())).key),
@@ -108,34 +107,38 @@ export function newRole(namespace) {
 /** @param {User} user @param {Role[]} roles @param {string[]} own names of those that the user has @param {string} namespace */
 export function bind(user, roles, own, namespace) {
   const values = Object.fromEntries(roles.map(role => [role.name, own.includes(role.name)]));
-  const changes = () => roles.map(role => role.name).filter(name => values[name] !== own.includes(name));
+  const stored = { ...values };
+  const changes = () => roles.map(role => role.name).filter(name => values[name] !== stored[name]);
   /** @param {string} name @returns {[string, object]} */
   const request = name => [values[name] ? 'rolebindings.create' : 'rolebindings.delete', { namespace, role_name: name, user_id: user.id }];
+  /** Grants roles before it revokes any, so that the user is never left without. @returns {string | Promise<string | import('./dialog.js').Question>} */
+  function save() {
+    const name = changes().find(one => values[one]) ?? changes()[0];
+    if (name === undefined) {
+      return `The roles of ${user.username} were saved`;
+    }
+    return callOrForce(...request(name), 'Revoke', () => {
+      stored[name] = values[name];
+      return save();
+    });
+  }
   ask({
     title: `Roles of ${user.username} in ${namespace === SYSTEM ? 'all namespaces' : namespace}`,
     body: () => html`${roles.map(role => tick(values, role.name, role.name))}`,
     button: () => 'Save',
     ready: () => changes().length > 0,
     request: () => request(changes()[0] ?? roles[0]?.name),
-    run: async () => {
-      for (const name of changes()) {
-        await call(...request(name));
-      }
-      return 'Saved';
-    },
+    run: async () => save(),
   });
 }
 
-/** @param {string} name of the call @param {object} request @param {string} what @param {string} after what follows from it */
+/** @param {string} name of the call @param {{id?: string, namespace?: string, name?: string}} request @param {string} what @param {string} after what follows from it */
 export const removal = (name, request, what, after) =>
   ask({
     title: `Delete ${what}?`,
-    body: () => html`<p class="all">${after}</p>`,
+    body: () => html`<p class="all">${after}</p>${request.id && request.id === me().key_id ? html`<p class="all"><b class="warn">You are signed in with this key.</b></p>` : nothing}`,
     button: () => 'Delete',
     harm: true,
     request: () => [name, request],
-    run: async () => {
-      await call(name, request);
-      return 'Deleted';
-    },
+    run: () => callOrForce(name, request, 'Delete', () => `Deleted ${what}`),
   });

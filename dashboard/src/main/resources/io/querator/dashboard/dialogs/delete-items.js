@@ -2,16 +2,19 @@
 // Deletes items of a queue: those that were selected, or all that a search finds.
 import { html, nothing } from '../lit-html.js';
 import { call } from '../data/api.js';
-import { ask, isAsking, redraw } from './dialog.js';
+import { ask, isAsking, redraw, told } from './dialog.js';
 import { count, number } from '../shared/format.js';
-import { MANY, tally } from './queue-actions.js';
+import { MANY } from './queue-actions.js';
 import { lacksParts, stateName } from '../shared/states.js';
+import { Scan, criteria } from '../data/item-search.js';
 
-/** @typedef {import('../types.js').FoundItem} FoundItem */
+/** @typedef {import('../types.js').StorageItem} StorageItem */
 
 const AT_ONCE = 1000;
+/** The tab holds the items that it is going to delete. */
+const MATCHES_MAX = 100_000;
 
-/** What a deletion does to workflows. @param {import('../types.js').StorageItem[]} items */
+/** What a deletion does to workflows. @param {StorageItem[]} items */
 export const partsWarning = items => html`
   ${items.some(item => lacksParts(item) && item.dead_reason !== 'cancelled')
     ? html`<p class="all"><b class="warn">Open parts keep running when their job is deleted.</b> ${items.some(item => !item.ended_at && !item.dead_from) ? 'To stop the parts too, cancel the job instead.' : ''}</p>`
@@ -20,75 +23,87 @@ export const partsWarning = items => html`
     ? html`<p class="all"><b class="warn">A job may be waiting for a deleted part.</b> ${items.some(item => item.dead_from) ? 'That job then waits until its timeout. Cancel the part instead, so that it counts as failed.' : 'The part then counts as failed.'}</p>`
     : nothing}`;
 
-/** @param {string} queue @param {FoundItem[]} items */
-const requests = (queue, items) =>
-  [...Map.groupBy(items, one => one.partition ?? 0)].map(([partition, some]) => ({ queue_name: queue, partition, ids: some.map(one => one.item.id) }));
+/** @param {string} queue_name @param {string[]} ids @returns {Promise<string[]>} the ids that were not found */
+const deleteIds = async (queue_name, ids) => (ids.length === 0 ? [] : ((await call('storage/items.delete', { queue_name, ids })).not_found ?? []));
 
-/** @param {string} queue @param {FoundItem[]} items @returns {Promise<number>} how many of them still existed */
-async function remove(queue, items) {
-  let missed = 0;
-  for (const request of requests(queue, items)) {
-    missed += (await call('storage/items.delete', request)).not_found?.length ?? 0;
-  }
-  return items.length - missed;
+/**
+ * A retry gives an item a new id, so the items that are not found are then deleted by their origins. Starting with the origins could
+ * take a scan. A kept record is not followed, because its origin leads to the running job after a redrive.
+ *
+ * @param {string} queue
+ * @param {StorageItem[]} items
+ * @returns {Promise<number>} how many of them still existed
+ */
+export async function deleteItems(queue, items) {
+  const missed = new Set(await deleteIds(queue, items.map(item => item.id)));
+  const origins = items.flatMap(({ id, origin, ended_at }) => (missed.has(id) && origin && origin !== id && !ended_at ? [origin] : []));
+  return items.length - missed.size + origins.length - (await deleteIds(queue, origins)).length;
 }
 
-/** @param {string} queue @param {FoundItem[]} chosen */
+/** @param {StorageItem[]} items */
+const effects = items => html`<p class="all">${items.some(item => item.ended_at)
+    ? 'The kept records are deleted permanently, with their results and progress. Their dead letters stay, but cannot be resumed.'
+    : 'The items are deleted permanently, even if they have been leased or retried in the meantime. They do not go to the dead-letter queue, and no failure handler runs.'}</p>
+  ${partsWarning(items)}`;
+
+/** @param {number} deleted @param {number} total */
+const outcome = (deleted, total) => (deleted === total ? `Deleted ${count(deleted, 'item')}` : `Deleted ${number(deleted)} of ${count(total, 'item')}. The others had already left the queue`);
+
+/** @param {string} queue @param {StorageItem[]} chosen */
 export const deleteChosen = (queue, chosen) =>
   ask({
-    title: `Delete ${count(chosen.length, 'item')}?`,
-    body: () => html`<p class="all">They are deleted permanently, even if a consumer has leased them since. They do not go to the dead-letter queue.</p>${partsWarning(chosen.map(one => one.item))}`,
+    title: `Delete ${count(chosen.length, 'item')} of ${queue}?`,
+    body: () => effects(chosen),
     dismiss: 'Go back',
     button: () => `Delete ${number(chosen.length)}`,
     harm: true,
     sure: () => (chosen.length > MANY ? queue : ''),
-    request: () => ['storage/items.delete', requests(queue, chosen)[0]],
-    run: async () => {
-      const deleted = await remove(queue, chosen);
-      return deleted === chosen.length ? 'Deleted' : `Deleted ${number(deleted)} of ${number(chosen.length)}. The others have moved or ended in the meantime`;
-    },
+    request: () => ['storage/items.delete', { queue_name: queue, ids: chosen.map(item => item.origin || item.id) }],
+    run: async () => outcome(await deleteItems(queue, chosen), chosen.length),
   });
 
-/** @param {import('../data/item-search.js').Scan} scan @param {string} words what it looks for, as it was typed */
-export function deleteAll(scan, words) {
-  const { search, found } = scan;
-  const listed = tally(scan.line, line => line[search.state]);
-  const some = Boolean(words || scan.group);
-  let askedAt = Date.now();
-  // durations add up where they follow each other
-  const age = () => `${search.older_than ?? ''}${Math.max(1, Date.now() - askedAt)}ms`;
+/** Finds all matches while the dialog is open, and deletes exactly those. @param {Scan} shown */
+export async function deleteAll(shown) {
+  const { queue_name: queue, state } = shown.search;
+  const scan = new Scan({ ...shown.search, preview: undefined, sort: '', limit: AT_ONCE }, shown.group);
+  /** @type {StorageItem[] | undefined} */
+  let items;
+  let failure = '';
+  let done = 0;
   let deleted = 0;
-  let searched = 0;
+  const status = (/** @type {number} */ total) =>
+    done > 0
+      ? html`<b>${number(deleted)} of ${number(total)} deleted.</b> Cancel keeps the rest.`
+      : html`<b>${count(total, 'item')} will be deleted</b>, and none that arrive later.${scan.ended ? '' : ' There are more than one deletion can take, so repeat it for the others.'}`;
   /** @type {import('./dialog.js').Question} */
   const question = {
-    title: `Delete all items that are ${stateName(search.state)}${some ? ' and match' : ''}?`,
-    body: () => html`${listed.warning()}${words ? html`<pre class="all">${words}</pre>` : nothing}
-      <p class="all">These are ${some ? `between ${number(found.length)} and ` : ''}${count(listed.size(), 'item')}. They are gone for good, and do not go to
-        the dead-letter queue. Items that are produced or leased during the deletion may be deleted too; pause the queue first to prevent that.</p>
-      ${partsWarning(found.map(one => one.item))}
-      <p class="all" role="status">${searched > 0 ? html`<b>${number(deleted)} deleted</b> among ${number(searched)}. Cancel keeps the rest.` : nothing}</p>`,
-    button: () => 'Delete all',
+    title: `Delete the items of ${queue} that are ${stateName(state)}?`,
+    body: () => html`${criteria(scan)}
+      <p class="all" role="status">${items ? status(items.length) : failure || `Counting… ${number(scan.found.length)} so far`}</p>
+      ${effects(items ?? [])}`,
+    button: () => (items ? `Delete ${number(items.length)}` : 'Delete'),
     harm: true,
-    sure: () => search.queue_name,
+    ready: () => Boolean(items?.length),
+    sure: () => queue,
     run: async () => {
-      if (await listed.isOutdated()) {
-        askedAt = Date.now();
-        return question;
-      }
-      let from = '';
-      do {
-        const answer = await call('storage/items.search', { ...search, preview: undefined, sort: '', older_than: age(), limit: AT_ONCE, from });
-        if (!isAsking(question)) {
-          return `Stopped after ${count(deleted, 'item')}`;
-        }
-        const items = scan.ofGroup(answer.items ?? []);
-        deleted += await remove(search.queue_name, items);
-        searched += answer.searched ?? 0;
-        from = answer.next;
+      const all = items ?? [];
+      for (; done < all.length && isAsking(question); done += AT_ONCE) {
+        deleted += await deleteItems(queue, all.slice(done, done + AT_ONCE));
         redraw();
-      } while (from);
-      return `${count(deleted, 'item')} deleted`;
+      }
+      return done < all.length ? `Stopped after deleting ${count(deleted, 'item')}` : outcome(deleted, all.length);
     },
   };
   ask(question);
+  try {
+    while (!scan.ended && scan.found.length < MATCHES_MAX && isAsking(question)) {
+      await scan.more();
+      redraw();
+    }
+    // An item that is retried during the search can be found twice.
+    items = [...new Map(scan.found.map(({ item }) => [item.origin || item.id, item])).values()];
+  } catch (problem) {
+    failure = `The items could not be counted: ${told(problem)}`;
+  }
+  redraw();
 }

@@ -54,7 +54,7 @@ export function ask(asked) {
   } else {
     box.showModal();
   }
-  const first = box.querySelector('input');
+  const first = /** @type {HTMLInputElement | null} */ (box.querySelector('input:not([type="checkbox"])'));
   first?.focus();
   first?.select();
 }
@@ -175,14 +175,14 @@ function failureOf(asked, problem) {
 }
 
 /** The node's messages name some fields differently than its requests do. @type {Record<string, string>} */
-const FIELD_NAMES = { partitions: 'requested_partitions', permission: 'permissions', since: 'hours' };
+const FIELD_NAMES = { partitions: 'requested_partitions', permission: 'permissions', since: 'hours', role: 'name', namespace: 'name', queue: 'queue_name' };
 
 /** Finds the field that a refusal is about, and says what is wrong without the API's terms. @param {unknown} problem */
 function atField(problem) {
   if (!(problem instanceof Refusal)) {
     return undefined;
   }
-  const [, named = '', detail = problem.message] = /^(?:invalid )?([\w ]+?)(?: field)?(?: is invalid| is already taken)?; (.*)$/s.exec(problem.message) ?? [];
+  const [, named = '', detail = problem.message] = /^(?:invalid )?([\w ]+?)(?: field)?(?: is invalid| is already taken| already exists| does not exist)?; (.*)$/s.exec(problem.message) ?? [];
   const name = problem.details.field ?? named.replaceAll(' ', '_');
   const field = [name, FIELD_NAMES[name]].find(id => id && box?.querySelector(`label[for="${CSS.escape(id)}"]`));
   const why = problem.message.startsWith('proto:') ? (problem.details.advice ?? detail).replace(/^this is (a [\w ]*number).*/, 'enter $1') : detail.replace(/^time: .*/s, 'enter a duration with a unit, such as 30 s, 5 min, 2 h or 7 d');

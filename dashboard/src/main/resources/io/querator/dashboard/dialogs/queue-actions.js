@@ -1,11 +1,10 @@
 // @ts-check
 // What can be done with a queue, each as a question.
 import { html, nothing } from '../lit-html.js';
-import { Refusal, call, isRefusal } from '../data/api.js';
-import { ask, field, given, keep, text, tick } from './dialog.js';
+import { Refusal, call, idempotencyKey, isRefusal } from '../data/api.js';
+import { ask, below, field, given, keep, report, text, tick } from './dialog.js';
 import { whole } from '../data/queue-statistics.js';
 import { count, number } from '../shared/format.js';
-import { places } from '../data/permissions.js';
 import { go, link } from '../frame/router.js';
 
 /** @typedef {import('../types.js').QueueInfo} QueueInfo */
@@ -14,142 +13,48 @@ import { go, link } from '../frame/router.js';
 /** Above this, the queue's name must be typed. */
 export const MANY = 100;
 
-const SAVE_ATTEMPTS = 5;
-
-const SETTING_TYPES = {
-  numbers: ['requested_partitions', 'max_attempts', 'retry_factor'],
-  durations: ['lease_timeout', 'expire_timeout', 'retry_delay', 'retry_delay_max', 'keep'],
-  names: ['queue_name', 'namespace', 'dead_queue'],
-};
-
-/** @param {Record<string, string>} values @param {Record<string, string>} [defaults] of a new queue */
-const limits = (values, defaults) => html`
-  ${field('lease_timeout', 'Lease', text(values, 'lease_timeout', { required: !defaults, placeholder: defaults?.lease_timeout }), 'how long a consumer has for an item (visibility timeout), such as 30s, 5m, 1h')}
-  ${field('expire_timeout', 'Expires', text(values, 'expire_timeout', { required: !defaults, placeholder: defaults?.expire_timeout }), 'how long an item may wait in total (retention)')}
-  ${field('max_attempts', 'Attempts', text(values, 'max_attempts', { placeholder: defaults?.max_attempts }), 'before the item is dead-lettered; 0 for no limit')}
-  ${field('dead_queue', 'Dead-letter queue', text(values, 'dead_queue', { placeholder: defaults?.dead_queue }), defaults ? 'receives failed and expired items' : 'receives failed and expired items; if you remove it, they are deleted')}
-  ${field('retry_delay', 'Retry after', text(values, 'retry_delay', { placeholder: defaults?.retry_delay }), 'the longest back-off after the first failure')}
-  ${field('retry_factor', 'Factor', text(values, 'retry_factor', { placeholder: defaults?.retry_factor }), 'how much the back-off grows with each failure')}
-  ${field('retry_delay_max', 'At most', text(values, 'retry_delay_max', { placeholder: defaults?.retry_delay_max }))}
-  ${field('keep', 'Keep', text(values, 'keep', { placeholder: 'nothing' }), 'how long completed, dead and cancelled items are kept, with results')}`;
-
-/** @param {{strict: boolean}} order */
-const strictOrder = order => tick(order, 'strict', 'Strict order: a failing item blocks its group instead of dying');
-
-export function newQueue() {
-  const allowed = places('queues.create');
-  const values = {
-    queue_name: '',
-    namespace: allowed.includes('*') ? '' : allowed[0],
-    requested_partitions: '',
-    lease_timeout: '',
-    expire_timeout: '',
-    max_attempts: '',
-    dead_queue: '',
-    retry_delay: '',
-    retry_factor: '',
-    retry_delay_max: '',
-    keep: '',
-  };
-  const without = { dead: false };
-  const order = { strict: false };
-  const request = () => ({
-    ...given(values, SETTING_TYPES),
-    ...(without.dead && { dead_queue: '' }),
-    ...(order.strict && { strict_order: true }),
-    create_only: true,
-  });
-  /** What the node uses for an empty field. */
-  const defaults = () => {
-    const dead = !without.dead && !values.queue_name.endsWith('-dead');
-    return {
-      lease_timeout: '1m',
-      expire_timeout: '30d',
-      max_attempts: dead || (values.dead_queue && !without.dead) ? '10' : '0',
-      dead_queue: dead ? `${values.queue_name || 'NAME'}-dead` : 'none',
-      retry_delay: '1s',
-      retry_factor: '2',
-      retry_delay_max: '1h',
-    };
-  };
-  ask({
-    title: 'New queue',
-    body: () => html`
-      ${field('queue_name', 'Name', text(values, 'queue_name', { required: true, placeholder: 'orders.paid' }), 'only the name is required')}
-      ${field('namespace', 'Namespace', text(values, 'namespace', { placeholder: 'none' }), 'the namespace that the queue belongs to')}
-      ${field('requested_partitions', 'Partitions', text(values, 'requested_partitions', { placeholder: '1' }), 'one keeps all items in order; more increase throughput')}
-      ${limits(values, defaults())}
-      ${tick(without, 'dead', 'No dead-letter queue: delete dead items')}
-      ${strictOrder(order)}`,
-    button: () => 'Create',
-    request: () => ['queues.put', request()],
-    run: async () => {
-      await call('queues.put', request());
-      go(link(['queue', values.queue_name]));
-      return `${values.queue_name} was created`;
-    },
-  });
+/** @param {unknown} problem */
+function notLoaded(problem) {
+  console.error(problem);
+  below.tell('The form could not be loaded. Reload the dashboard.');
 }
 
-/** @param {QueueInfo} info */
-const settingValues = info => ({
-  lease_timeout: info.lease_timeout,
-  expire_timeout: info.expire_timeout,
-  max_attempts: String(info.max_attempts ?? 0),
-  dead_queue: info.dead_queue ?? '',
-  retry_delay: info.retry_delay ?? '',
-  retry_factor: info.retry_factor ? String(info.retry_factor) : '',
-  retry_delay_max: info.retry_delay_max ?? '',
-  keep: info.keep ?? '',
-  requested_partitions: String(info.requested_partitions),
-});
+export const newQueue = () => import('./queue-settings.js').then(forms => forms.newQueue(), notLoaded);
 
-/** Saves only the fields that were edited, so that it undoes nobody else's change. @param {QueueInfo} info */
-export function settings(info) {
-  /** @type {Record<string, string>} */
-  const shown = settingValues(info);
-  const values = { ...shown };
-  const order = { strict: Boolean(info.strict_order) };
-  const edited = () => Object.fromEntries(Object.entries(values).filter(([name, value]) => value !== shown[name]));
-  const request = (stored = info) => ({
-    queue_name: info.queue_name,
-    reference: stored.reference,
-    // for fields that were emptied: left out, these would stay as they are
-    retry_delay: '0s',
-    retry_factor: 0,
-    retry_delay_max: '0s',
-    ...(stored.keep && { keep: '0s' }),
-    ...(order.strict !== Boolean(info.strict_order) && { strict_order: order.strict }),
-    ...(edited().dead_queue === '' && { dead_queue: '' }),
-    ...given({ ...settingValues(stored), ...edited() }, SETTING_TYPES),
-  });
-  ask({
-    title: `Settings of ${info.queue_name}`,
-    body: () => html`${limits(values)}
-      ${field('requested_partitions', 'Partitions', text(values, 'requested_partitions'), 'if you lower the number, the last partitions are drained first')}
-      ${info.topic ? nothing : strictOrder(order)}`,
-    button: () => 'Save',
-    request: () => ['queues.update', request()],
+/** @param {QueueInfo} info */
+export const settings = info => import('./queue-settings.js').then(forms => forms.settings(info), notLoaded);
+
+/**
+ * The parts of a question that produce one item. All attempts share an idempotency key, so a second click after a lost response adds no
+ * second item.
+ *
+ * @param {string} queue
+ * @param {() => object} item
+ * @returns {Pick<import('./dialog.js').Question, 'request' | 'ifUnknown' | 'run'>}
+ */
+export function producing(queue, item) {
+  const idempotency_key = idempotencyKey();
+  const request = () => ({ queue_name: queue, request_timeout: '1m', items: [item()] });
+  return {
+    request: () => ['queue.produce', request()],
+    ifUnknown: 'You can send it again from this dialog: within 15 minutes, the item is not added twice.',
     run: async () => {
-      for (let attempt = 1; ; attempt++) {
-        const stored = await call('queues.info', { queue_name: info.queue_name });
-        try {
-          await call('queues.update', { ...request(stored), if_updated_at: stored.updated_at });
-          return 'Saved';
-        } catch (problem) {
-          if (!isRefusal(problem, 'changed') || attempt === SAVE_ATTEMPTS) {
-            throw problem;
-          }
+      try {
+        const { repeated } = await call('queue.produce', { ...request(), idempotency_key });
+        return repeated ? `The earlier attempt had already added the item to ${queue}` : `1 item was added to ${queue}`;
+      } catch (problem) {
+        if (problem instanceof Refusal && problem.message.includes('used for a request with other items')) {
+          return report('The earlier attempt has succeeded', html`<p class="all">The item was added as you first sent it. Your later changes were not stored.</p>`);
         }
+        throw problem;
       }
     },
-  });
+  };
 }
 
 /** @param {string} queue */
 export function produce(queue) {
   const values = { kind: '', reference: '', delay: '', priority: '', tenant: '', group: '', utf8: '' };
-  const request = () => ({ queue_name: queue, request_timeout: '1m', items: [given(values, { numbers: ['priority'], durations: ['delay'] })] });
   ask({
     title: `Produce an item into ${queue}`,
     body: () => html`
@@ -161,11 +66,7 @@ export function produce(queue) {
       ${field('group', 'Group', text(values, 'group'), 'items of one group are processed in order')}
       ${field('utf8', 'Payload', html`<textarea id="utf8" rows="6" spellcheck="false" .value=${values.utf8} @input=${keep(values, 'utf8')}></textarea>`)}`,
     button: () => 'Produce',
-    request: () => ['queue.produce', request()],
-    run: async () => {
-      await call('queue.produce', request());
-      return 'Stored';
-    },
+    ...producing(queue, () => given(values, { numbers: ['priority'], durations: ['delay'] })),
   });
 }
 
@@ -263,7 +164,7 @@ export function clear(shown) {
         return 'There was nothing to remove';
       }
       await call('queue.clear', request());
-      return 'Removed';
+      return `The items were removed. There were ${number(items.size())} at the last count`;
     },
   };
   ask(question);
@@ -277,7 +178,7 @@ export function remove(shown) {
   /** @type {import('./dialog.js').Question} */
   const question = {
     title: `Delete ${queue_name}?`,
-    body: () => html`${items.warning()}<p class="all">${items.size() > 0 ? `It has ${count(items.size(), 'item')}, which will be deleted too.` : items.excess ? '' : 'It is empty.'} Calls to this queue will fail, and subscriptions from and to it are deleted. Queues that use it as their dead-letter queue keep their dead items until it exists again.</p>`,
+    body: () => html`${items.warning()}<p class="all">${items.size() > 0 ? `It has ${count(items.size(), 'item')}, which will be deleted too.` : items.excess ? '' : 'It is empty.'} Calls to this queue will fail, and its schedules and the subscriptions from and to it are deleted.${shown.dead_queue ? ` Its dead-letter queue ${shown.dead_queue} stays.` : ''} Queues that use it as their dead-letter queue keep their dead items until it exists again.</p>`,
     button: () => 'Delete the queue',
     harm: true,
     sure: () => queue_name,

@@ -3,7 +3,8 @@
 import { html, nothing } from '../lit-html.js';
 import { call } from '../data/api.js';
 import { ask, below, field, isAsking, keep, redraw, report, text, told } from './dialog.js';
-import { count, number, span } from '../shared/format.js';
+import { causeText } from '../shared/widgets.js';
+import { count, firstLine, number, span, visible } from '../shared/format.js';
 import { MANY } from './queue-actions.js';
 
 /** @typedef {import('../types.js').QueueRedriveResponse} Trial */
@@ -62,24 +63,61 @@ export async function runRedrives(requests) {
     }
     moved += one.moved ?? 0;
     left.push(...stayed(one.kept, 'stayed'));
+    if (one.stopped) {
+      return `The redrive was stopped after ${count(moved, 'item')}`;
+    }
   }
   const done = `${count(moved, 'item')} redriven`;
   return left.length > 0 ? report(done, html`<div class="all trial"><ul>${left}</ul></div>`) : done;
+}
+
+/** @typedef {{kind?: string, error?: string, error_match?: string, ids?: string[]}} Selection */
+
+/** @param {string} dead @param {Selection} which */
+const described = (dead, { kind, error, ids }) => html`<dl class="all facts">
+  <dt>From</dt><dd><bdi>${dead}</bdi></dd>
+  ${ids
+    ? html`<dt>Items</dt><dd>${number(ids.length)} selected</dd>`
+    : html`<dt>Kind</dt><dd>${kind === undefined ? 'any' : kind ? html`<bdi>${visible(kind)}</bdi>` : 'no kind'}</dd><dt>Cause</dt><dd>${error === undefined ? 'any' : causeText(firstLine(error))}</dd>`}
+</dl>`;
+
+/** Stops the redrive that is shown, and not one that has started since. @param {Redrive} shown */
+export function stopRedrive({ dead_queue, id }) {
+  /** @returns {Promise<Redrive | undefined>} */
+  const latest = async () => (await call('redrives.list', { dead_queue })).items?.[0];
+  ask({
+    title: 'Stop this redrive?',
+    body: () => html`<p class="all">Items that were already moved stay in their new queue. The others stay in <bdi>${dead_queue}</bdi>.</p>`,
+    button: () => 'Stop',
+    request: () => ['redrives.stop', { dead_queue }],
+    run: async () => {
+      const running = await latest();
+      if (running?.id !== id || running.ended_at) {
+        return 'Nothing was stopped, because that redrive had already ended';
+      }
+      await call('redrives.stop', { dead_queue });
+      return 'The redrive was stopped';
+    },
+  });
 }
 
 /**
  * Shows a dry run, and asks how to redrive the items.
  *
  * @param {string} dead the queue that has the items
- * @param {{kind?: string, error?: string, error_match?: string, ids?: string[]}} [which] selects the items; absent: all
+ * @param {Selection} [which] selects the items; absent: all
  */
 export async function redrive(dead, which = {}) {
   const values = { to: '', rate: '', resume: '' };
-  const selected = () => ({ dead_queue: dead, ...which, ...(values.resume && { resume: values.resume === 'true' }) });
+  let countedAt = Infinity;
+  /** Leaves out the items that have died since the first dry run. */
+  const age = () => !which.ids && performance.now() > countedAt && { older_than: `${Math.ceil(performance.now() - countedAt)}ms` };
+  const selected = () => ({ dead_queue: dead, ...which, ...age(), ...(values.resume && { resume: values.resume === 'true' }) });
   const first = await dryRun(selected()).catch(problem => below.tell(told(problem)));
   if (!first) {
     return;
   }
+  countedAt = performance.now();
   /** For each choice of `resume`, its dry run or why that has failed. @type {Record<string, Trial | string | undefined>} */
   const trials = { '': first };
   const chooseResume = async (/** @type {Event} */ event) => {
@@ -94,13 +132,14 @@ export async function redrive(dead, which = {}) {
     if (typeof trial !== 'object') {
       return [];
     }
-    return [values.to ? { ...trial, total: (trial.total ?? 0) + (trial.kept?.no_queue ?? 0), kept: { ...trial.kept, no_queue: 0 } } : trial];
+    return [values.to.trim() ? { ...trial, total: (trial.total ?? 0) + (trial.kept?.no_queue ?? 0), kept: { ...trial.kept, no_queue: 0 } } : trial];
   };
   const total = () => movable(expected());
-  const request = () => ({ ...selected(), to: values.to, rate: Number(values.rate) || 0 });
+  const isCut = () => expected().some(trial => trial.incomplete);
+  const request = () => ({ ...selected(), to: values.to.trim(), rate: Number(values.rate) || 0, max: which.ids || isCut() ? undefined : total() });
   ask({
     title: `Redrive ${count(total() + (first.kept?.no_queue ?? 0) + (first.kept?.not_resumable ?? 0), 'item')}?`,
-    body: () => html`
+    body: () => html`${described(dead, which)}
       ${expected().length > 0 ? prediction(expected()) : html`<p class="all trial" role="status">${trials[values.resume] ?? 'Counting…'}</p>`}
       ${field('to', 'Back to', text(values, 'to', { placeholder: 'the source queue of each item' }), 'or the name of another one')}
       ${field('resume', 'Workflows', html`<select id="resume" @change=${chooseResume}>
@@ -109,16 +148,16 @@ export async function redrive(dead, which = {}) {
       ${field('rate', 'Rate', html`<select id="rate" .value=${values.rate} @change=${keep(values, 'rate')}>
         <option value="">as fast as possible</option><option value="1">1 a second</option><option value="10">10 a second</option><option value="100">100 a second</option><option value="1000">1,000 a second</option>
       </select>`, values.rate ? `done in ${span(total() / Number(values.rate))}` : '')}`,
-    button: () => `Redrive ${number(total())}`,
+    button: () => `Redrive ${number(total())}${isCut() ? ' or more' : ''}`,
     ready: () => total() > 0,
     sure: () => (total() > MANY ? dead : ''),
     request: () => ['queue.redrive', request()],
     run: async () => {
-      if (which.ids && !values.rate) {
+      if (!values.rate) {
         return runRedrives([request()]);
       }
       await call('queue.redrive', request());
-      return `${count(total(), 'item')} ${total() === 1 ? 'is' : 'are'} on the way`;
+      return 'The redrive has started, and the page Dead shows its progress';
     },
   });
 }

@@ -142,6 +142,12 @@ export function rejectedStep(job) {
   return step && { ...step, isLatest: step === records.at(-1) };
 }
 
+/** Whether a dead job has stored that its gather lacks parts. A resume would repeat that failure, and the node refuses to rerun it. @param {Job} job */
+export function hasFailedGather(job) {
+  const { gather, parts: { total = 0, completed = 0 } = {} } = job.item;
+  return Boolean(gather) && completed < total && rejectedStep(job)?.storedName === gather;
+}
+
 /** @param {Job} job */
 function resumeEffects(job) {
   const rejected = rejectedStep(job);

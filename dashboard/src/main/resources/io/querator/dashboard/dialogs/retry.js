@@ -1,69 +1,71 @@
 // @ts-check
-// Ends the back-off or delay of items.
-import { html } from '../lit-html.js';
-import { Refusal, call } from '../data/api.js';
+// Ends the back-off, delay or wait of items.
+import { html, nothing } from '../lit-html.js';
+import { call } from '../data/api.js';
 import { ask } from './dialog.js';
-import { count, visible } from '../shared/format.js';
-import { lacksParts } from '../shared/states.js';
+import { count, number, visible } from '../shared/format.js';
 
-/** @typedef {{partition?: number, item: import('../types.js').StorageItem}} Placed */
+/** @typedef {import('../types.js').StorageItem} StorageItem */
 
-/** Whether an item waits for a time. @param {import('../types.js').StorageItem} item */
+/** Whether an item waits for a time. @param {StorageItem} item */
 export const isDelayed = item => Boolean(item.retry_at || item.enqueue_at);
 
-/** @param {import('../types.js').StorageItem} item */
+/** @param {StorageItem} item */
 export const runLabel = item => (item.retry_at ? 'Retry now' : 'Run now');
 
-/** @param {string} queue @param {Placed[]} items @param {boolean} endsJoins whether the dialog has warned of missing parts */
-const requests = (queue, items, endsJoins) =>
-  [...Map.groupBy(items, one => one.partition ?? 0)].map(([partition, some]) => ({ queue_name: queue, partition, ids: some.map(one => one.item.id), protect_joins: !endsJoins }));
+/** Previous release: its nodes take an absent `protect_joins` for false. @param {string} queue_name @param {string[]} ids */
+const request = (queue_name, ids) => ({ queue_name, ids, protect_joins: true });
 
-/** @param {string} queue @param {Placed[]} items @param {boolean} endsJoins @returns {Promise<number>} how many were not delayed any more */
-async function run(queue, items, endsJoins) {
-  let skipped = 0;
-  for (const request of requests(queue, items, endsJoins)) {
-    skipped += (await call('storage/items.run', request)).skipped?.length ?? 0;
-  }
-  return skipped;
+/** An item that has failed again since the page was read has a new id, and is found by its origin. @param {string} queue @param {StorageItem[]} items */
+async function run(queue, items) {
+  /** @type {import('../types.js').StorageItemsRunResponse} */
+  const { skipped = [], not_found = [] } = await call('storage/items.run', request(queue, items.map(item => item.id)));
+  const origins = items.flatMap(({ id, origin }) => (not_found.includes(id) && origin && origin !== id ? [origin] : []));
+  const again = origins.length === 0 ? [] : ((await call('storage/items.run', request(queue, origins))).skipped ?? []);
+  return items.length - skipped.length + origins.length - again.length;
 }
 
-/** An item that has failed again since the page was read has a new id. @param {string} queue @param {Placed} one @returns {Promise<string>} what was done */
-async function runOne(queue, one) {
-  const done = 'The item is back in the queue for its next attempt';
-  if ((await run(queue, [one], lacksParts(one.item))) === 0) {
-    return done;
-  }
-  try {
-    const moved = await call('storage/items.find', { queue_name: queue, id: one.item.origin || one.item.id });
-    return (await run(queue, [moved], false)) === 0 ? done : 'The item is already waiting or leased';
-  } catch (problem) {
-    if (problem instanceof Refusal && problem.code === 400) {
-      return 'The item has left the queue: it was completed, deleted or dead-lettered';
-    }
-    throw problem;
-  }
-}
-
-/** @param {string} queue @param {Placed[]} items at least one */
+/** @param {string} queue @param {StorageItem[]} items at least one, each of them retrying or delayed */
 export function runNow(queue, items) {
-  const first = items[0].item;
+  const [first] = items;
   const label = runLabel(first);
-  const what = items.length === 1 ? 'this item' : count(items.length, 'item');
-  const endsJoins = items.some(one => lacksParts(one.item));
   ask({
-    title: `${label.replace(' ', ` ${what} `)}?`,
+    title: `${label.replace(' ', ` ${items.length === 1 ? 'this item' : count(items.length, 'item')} `)}?`,
     body: () => html`<p class="all">${items.length === 1 ? html`<b><bdi>${visible(first.reference || first.id)}</bdi></b> stops waiting and joins` : 'The items stop waiting and join'} the back of the queue.
-      The number of attempts is not reset.${items.some(one => one.item.group && one.item.retry_at) ? ' A retrying item stays first in its group.' : ''}
-      ${endsJoins ? html`<b>An item that waits for parts continues without the missing ones, which its handler may treat as a failure.</b>` : ''}
-      ${items.some(one => one.item.continues_at && !lacksParts(one.item)) ? 'A handler that has stored its deadline, as the SDKs do, waits again.' : ''}</p>`,
+      The number of attempts is not reset.${items.some(item => item.group && item.retry_at) ? ' A retrying item stays first in its group.' : ''}</p>`,
     button: () => label,
-    request: () => ['storage/items.run', requests(queue, items, endsJoins)[0]],
+    request: () => ['storage/items.run', request(queue, items.map(item => item.origin || item.id))],
     run: async () => {
-      if (items.length === 1) {
-        return runOne(queue, items[0]);
-      }
-      const skipped = await run(queue, items, endsJoins);
-      return `${count(items.length - skipped, 'item')} returned to the queue${skipped > 0 ? `; ${skipped} had already moved on` : ''}`;
+      const ran = await run(queue, items);
+      return `${count(ran, 'item')} returned to the queue${ran < items.length ? `. ${number(items.length - ran)} had no delay left, or had left the queue` : ''}`;
     },
+  });
+}
+
+/** @param {import('../data/job.js').Job} job */
+function joinEffects({ item, info, parts }) {
+  const { total = 0, completed = 0 } = item.parts ?? {};
+  const hasDeadParts = parts?.groups?.some(group => group.state === 'dead');
+  const handler = info.failure_handlers?.find(one => one.kind === item.kind);
+  return html`<li>The job continues as if its wait had timed out, <b>without the results of ${number(total - completed)} of its ${count(total, 'part')}</b>.</li>
+    ${item.gather
+      ? html`<li><b class="warn">Its gather <bdi>${visible(item.gather)}</bdi> fails, so the job dies unless its code catches that error${handler ? ', and its failure handler runs' : ''}.</b> After that, only a restart can complete the job, and all parts run again.</li>`
+      : html`<li>Its handler may treat the missing results as a failure.</li>`}
+    <li>The open parts keep running, but the job will not get their results.</li>
+    ${hasDeadParts ? html`<li>To keep the finished work, go back and choose <i>Retry failed parts</i>.</li>` : nothing}`;
+}
+
+/** Ends a job's wait for its parts, or its sleep. @param {import('../data/job.js').Job} job */
+export function stopWaiting(job) {
+  const isJoin = job.state === 'waiting_for_parts';
+  const stop = { ...request(job.info.queue_name, [job.item.id]), protect_joins: !isJoin };
+  ask({
+    title: isJoin ? 'Stop waiting for the parts?' : 'End the sleep of this job?',
+    body: () => html`<ul class="all effects">${isJoin ? joinEffects(job) : html`<li>The job joins the back of the queue, and continues before its time.</li>`}</ul>`,
+    button: () => 'Stop waiting',
+    dismiss: 'Go back',
+    harm: isJoin,
+    request: () => ['storage/items.run', stop],
+    run: async () => ((await call('storage/items.run', stop)).skipped ? 'Nothing was changed, because that wait had already ended' : 'The job has stopped waiting, and is back in the queue'),
   });
 }

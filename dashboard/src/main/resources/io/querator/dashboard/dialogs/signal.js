@@ -11,9 +11,10 @@ const CHOICES = { '': 'Choose…', true: 'Yes (the boolean true)', false: 'No (t
 /** @param {import('../data/job.js').Job} job */
 export function sendSignal({ source, item: { origin, until = [] } }) {
   const values = { name: until[0] ?? '', type: '', value: '' };
+  const name = () => (until.includes(values.name) ? values.name : values.name.trim());
   const json = () => (values.type === 'text' ? JSON.stringify(values.value) : values.type === 'json' ? values.value : values.type);
   const isValid = () => parsed(json()) !== undefined;
-  const request = () => ({ queue_name: source, id: origin, name: values.name, value: json() });
+  const request = () => ({ queue_name: source, id: origin, name: name(), value: json() });
   const input = () => html`<textarea id="value" rows="4" spellcheck="false" .value=${values.value} @input=${keep(values, 'value')}></textarea>`;
   ask({
     title: 'Send a signal',
@@ -22,7 +23,7 @@ export function sendSignal({ source, item: { origin, until = [] } }) {
       ${field('type', 'Value', html`<select id="type" @change=${keep(values, 'type')}>${Object.entries(CHOICES).map(([type, label]) => html`<option value=${type}>${label}</option>`)}</select>`)}
       ${values.type === 'text' ? field('value', 'Text', input(), 'the job gets a string, and in a condition even "False" or "no" counts as true') : nothing}
       ${values.type === 'json' ? field('value', 'JSON', input(), `${values.value && !isValid() ? 'this is not JSON; write a value ' : ''}such as 42 or {"by": "ana"}`) : nothing}
-      <p class="all">${until.includes(values.name) ? 'The job continues with this value.' : 'The job is not waiting for this name, so the value is stored until the job asks for it.'} A signal cannot be changed afterwards.</p>`,
+      <p class="all">${until.includes(name()) ? 'The job continues with this value.' : 'The job is not waiting for this name, so the value is stored until the job asks for it.'} A signal cannot be changed afterwards.</p>`,
     button: () => 'Send',
     ready: isValid,
     request: () => ['queue.signal', request()],

@@ -2,10 +2,9 @@
 // What died, for which reason, and how do I bring it back?
 import { html, nothing } from '../lit-html.js';
 import { call } from '../data/api.js';
-import { ask } from '../dialogs/dialog.js';
 import { count, firstLine, moment, number } from '../shared/format.js';
 import { causeText, figure, queueName, time } from '../shared/widgets.js';
-import { redrive, stayed } from '../dialogs/redrive.js';
+import { redrive, stayed, stopRedrive } from '../dialogs/redrive.js';
 import { may } from '../data/permissions.js';
 import { link } from '../frame/router.js';
 import { groupOf } from '../data/item-search.js';
@@ -38,22 +37,8 @@ const progress = one => html`<tr>
   <td class="row">${selection(one)}<ul class="soft">${stayed(one.kept, 'stayed')}</ul></td>
   <td class="n" data-l="Moved">${figure(one.moved ?? 0)}</td>
   <td class="n" data-l="Began">${time(moment(one.started_at))}</td>
-  <td class="half">${one.ended_at ? (one.stopped ? 'stopped' : 'done') : html`<span class="tag leased">running</span> ${may('redrives.stop', { queue_name: one.dead_queue }) ? html`<button class="plain" @click=${() => stop(one.dead_queue)}>Stop…</button>` : nothing}`}</td>
+  <td class="half">${one.ended_at ? (one.stopped ? 'stopped' : 'done') : html`<span class="tag leased">running</span> ${may('redrives.stop', { queue_name: one.dead_queue }) ? html`<button class="plain" @click=${() => stopRedrive(one)}>Stop…</button>` : nothing}`}</td>
 </tr>`;
-
-/** @param {string} dead */
-function stop(dead) {
-  ask({
-    title: 'Stop this redrive?',
-    body: () => html`<p class="all">Items that were already moved stay in their new queue. The others stay in <bdi>${dead}</bdi>.</p>`,
-    button: () => 'Stop',
-    request: () => ['redrives.stop', { dead_queue: dead }],
-    run: async () => {
-      await call('redrives.stop', { dead_queue: dead });
-      return 'Stopped';
-    },
-  });
-}
 
 /** @param {DeadQueue} [queue] */
 const mayRedrive = queue => may('queue.redrive', queue) && may('queue.produce');

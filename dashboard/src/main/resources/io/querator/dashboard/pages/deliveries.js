@@ -5,10 +5,11 @@ import { call } from '../data/api.js';
 import { ask, below, told } from '../dialogs/dialog.js';
 import { firstLine, hidesPayloads, moment, number, span } from '../shared/format.js';
 import { nothingHere, time } from '../shared/widgets.js';
+import { producing } from '../dialogs/queue-actions.js';
 import { redrive } from '../dialogs/redrive.js';
 import { may } from '../data/permissions.js';
 import { link } from '../frame/router.js';
-import { Scan, wanted } from '../data/item-search.js';
+import { Scan, filterHint, scanOf } from '../data/item-search.js';
 import { keeps } from '../shared/subscriptions.js';
 
 /** @typedef {import('../types.js').QueueInfo} QueueInfo */
@@ -37,10 +38,8 @@ async function sendCopy(queue, kept) {
     title: 'Send this item again?',
     body: () => html`<p class="all">A copy of <b><bdi>${nameOf(kept)}</bdi></b>${tenant ? html` for <b><bdi>${tenant}</bdi></b>` : nothing} with a new webhook-id is added to the queue.</p>`,
     button: () => 'Send again',
-    run: async () => {
-      await call('queue.produce', { queue_name: queue, request_timeout: '1m', items: [{ bytes: payload, kind, reference, encoding, headers, tenant, group, priority }] });
-      return 'The copy is in the queue';
-    },
+    ...producing(queue, () => ({ bytes: payload, kind, reference, encoding, headers, tenant, group, priority })),
+    request: undefined,
   });
 }
 
@@ -54,7 +53,7 @@ function row(info, { item, push_url: url = info.push?.url ?? '', push_status: st
   // Both the query and the path may hold a secret.
   const shown = url.replace(hidesPayloads() ? /\b[/?].*/ : /\?.*/, '');
   return html`<tr>
-    <td class="row"><a class="cut" href=${link(['item', queue, item.id])}><bdi>${nameOf(item)}</bdi></a></td>
+    <td class="row"><a class="whole" href=${link(['item', queue, item.id])}><bdi>${nameOf(item)}</bdi></a></td>
     <td class="row"><span class="cut" title=${shown}><b><bdi>${item.tenant}</bdi></b> ${shown}</span></td>
     <td class="row"><span class="cut">${item.dead_reason
       ? html`${isCancelled ? html`<b>Cancelled</b>` : html`<b class="dead">Failed</b>`} ${firstLine(item.error) || item.dead_reason}`
@@ -76,8 +75,7 @@ export function deliveries({ path, query }, shell) {
     needs: 'storage/items.search',
     still: true,
     load: async signal => {
-      const scan = new Scan({ ...wanted(words), queue_name: queue, state: 'kept', sort: 'newest' });
-      const [info] = await Promise.all([call('queues.info', { queue_name: queue }, signal), scan.more(signal)]);
+      const [info, scan] = await Promise.all([call('queues.info', { queue_name: queue }, signal), scanOf(words, () => ({ queue_name: queue, state: 'kept', sort: 'newest' }), signal)]);
       return { scan, info };
     },
     view: ({ scan, info }) => html`
@@ -88,6 +86,7 @@ export function deliveries({ path, query }, shell) {
         <input type="search" aria-label="Find deliveries" placeholder="tenant: kind: reference: error: older: or text" .value=${words}
           @change=${(/** @type {Event} */ event) => shell.go(link(path, { find: /** @type {HTMLInputElement} */ (event.target).value }))}>
       </div>
+      ${filterHint(scan)}
       ${scan.found.length === 0
         ? nothingHere(keeps(info) ? 'No deliveries found' : 'Give the queue the setting keep to record its deliveries')
         : html`<table class="fold">

@@ -10,7 +10,7 @@ import { redrive } from '../dialogs/redrive.js';
 import { isDelayed, runLabel, runNow } from '../dialogs/retry.js';
 import { may } from '../data/permissions.js';
 import { link } from '../frame/router.js';
-import { Scan, parseGroup, wanted } from '../data/item-search.js';
+import { Scan, filterHint, parseGroup, scanOf } from '../data/item-search.js';
 import { currentError, itemLink, linkedId, stateName, stateTag, stateTitle } from '../shared/states.js';
 
 /** @typedef {import('../types.js').FoundItem} Found */
@@ -144,7 +144,7 @@ export function items({ path, query }, shell) {
   const row = names => one => html`<tr>
     ${maySelect() ? html`<td class="pick">${tick([one], `Select ${linkedId(one.item)}`)}</td>` : nothing}
     <td class="row mono"><a href=${itemLink(queue, one.item)}>${linkedId(one.item)}</a></td>
-    <td class="row"><span class="cut">${one.status === 'cancelling' ? stateTag(one.status) : nothing} <b><bdi>${one.item.kind}</bdi></b> <bdi>${one.item.reference || one.item.alias}</bdi>${one.item.priority ? html` <span class="soft">priority ${one.item.priority}</span>` : ''}</span></td>
+    <td class="row"><span class="whole">${one.status === 'cancelling' ? stateTag(one.status) : nothing} <b><bdi>${one.item.kind}</bdi></b> <bdi>${one.item.reference || one.item.alias}</bdi>${one.item.priority ? html` <span class="soft">priority ${one.item.priority}</span>` : ''}</span></td>
     ${names ? whose(one.item) : nothing}
     ${state === 'leased' ? html`<td class="row" data-l="Leased by"><span class="cut" title=${one.client_id ?? ''}><bdi>${one.client_id || 'an import'}</bdi></span></td>` : nothing}
     ${state === 'kept' ? html`<td class="row">${outcome(one.item)}</td>` : nothing}
@@ -152,20 +152,20 @@ export function items({ path, query }, shell) {
     <td class="n" data-l="Attempts">${one.item.dead_attempts ?? one.item.attempts ?? 0}</td>
     <td class="row" data-l="Payload">${payloadStart(one)}</td>
     <td class=${remark(one) ? 'row' : 'small-off'}><span class="cut soft" title=${currentError(one.item) && one.item.error}>${remark(one)}</span></td>
-    ${mayRun ? html`<td class="n half">${isDelayed(one.item) ? html`<button class="plain" @click=${() => runNow(queue, [one])}>${runLabel(one.item)}…</button>` : nothing}</td>` : nothing}
+    ${mayRun ? html`<td class="n half">${isDelayed(one.item) ? html`<button class="plain" @click=${() => runNow(queue, [one.item])}>${runLabel(one.item)}…</button>` : nothing}</td>` : nothing}
   </tr>`;
 
   /** @param {Scan} scan */
-  const deletions = scan => html`<button class="button harm" @click=${() => deleteChosen(queue, [...chosen])}>Delete ${number(chosen.size)}…</button>
+  const deletions = scan => html`<button class="button harm" @click=${() => deleteChosen(queue, [...chosen].map(one => one.item))}>Delete ${number(chosen.size)}…</button>
     ${!hasEnded && chosen.size === scan.found.length && (!scan.ended || (sort && scan.found.length < scan.searched))
-      ? html`<button class="button harm" @click=${() => deleteAll(scan, words)}>Delete all ${words || group ? 'that match' : number(scan.line[state])}…</button>`
+      ? html`<button class="button harm" @click=${() => deleteAll(scan)}>Delete all ${words || group ? 'that match' : number(scan.line[state])}…</button>`
       : nothing}`;
 
   /** @param {Scan} scan */
   function actions(scan) {
-    const delayed = [...chosen].filter(one => isDelayed(one.item));
+    const delayed = [...chosen].map(one => one.item).filter(isDelayed);
     const ids = [...chosen].filter(one => one.item.dead_from).map(one => one.item.id);
-    return html`${mayRun && delayed.length > 0 ? html`<button class="button first" @click=${() => runNow(queue, delayed)}>${runLabel(delayed[0].item).replace(' ', ` ${number(delayed.length)} `)}…</button>` : nothing}
+    return html`${mayRun && delayed.length > 0 ? html`<button class="button first" @click=${() => runNow(queue, delayed)}>${runLabel(delayed[0]).replace(' ', ` ${number(delayed.length)} `)}…</button>` : nothing}
       ${mayRedrive && ids.length > 0 ? html`<button class="button first" @click=${() => redrive(queue, { ids })}>Redrive ${number(ids.length)}…</button>` : nothing}
       ${mayCancel && chosen.size <= CANCEL_MAX && [...chosen].every(one => isCancellable(one.item)) ? html`<button class="button harm" @click=${() => cancel(queue, [...chosen].map(one => one.item))}>Cancel ${number(chosen.size)}…</button>` : nothing}
       ${mayDelete ? deletions(scan) : nothing}`;
@@ -196,16 +196,14 @@ export function items({ path, query }, shell) {
     still: true,
     load: async signal => {
       chosen.clear();
-      const search = wanted(words);
-      const order = hasEnded && search.tenant ? { sort: 'newest', paged: true } : { sort };
-      const scan = new Scan({ ...search, ...listOf(queue, state), ...order, outcome: ending || undefined, preview: !hidesPayloads() || undefined }, group);
-      await scan.more(signal);
+      const order = (/** @type {string | undefined} */ tenant) => (hasEnded && tenant ? { sort: 'newest', paged: true } : { sort });
+      const scan = await scanOf(words, ({ tenant }) => ({ ...listOf(queue, state), ...order(tenant), outcome: ending || undefined, preview: !hidesPayloads() || undefined }), signal, group);
       const about = { queue_name: queue, namespace: scan.namespace };
       mayDelete = may('storage/items.delete', about);
       mayCancel = !hasEnded && may('queue.cancel', about);
       mayRun = (state === 'retrying' || state === 'delayed') && may('storage/items.run', about);
       mayRedrive = !hasEnded && may('queue.redrive', about) && may('queue.produce');
-      if (words) {
+      if (words && !scan.mistake) {
         others = otherLists(scan);
         void searchOthers(signal);
       }
@@ -224,7 +222,8 @@ export function items({ path, query }, shell) {
       </div>
       ${group ? html`<p class="chosen">Only ${group.kind ? html`<b><bdi>${group.kind}</bdi></b> ` : nothing}items with this cause: ${causeText(group.cause)} <a href=${here({ group: '' })}>Show all</a></p>` : nothing}
       ${state === 'kept' ? html`<p class="chosen">Outcome:${['', ...OUTCOMES].map(name => html` ${name === ending ? html`<b>${name || 'any'}</b>` : html`<a href=${here({ outcome: name })}>${name || 'any'}</a>`}`)}</p>` : nothing}
-      ${words ? elsewhere() : nothing}
+      ${filterHint(scan)}
+      ${words && !scan.mistake ? elsewhere() : nothing}
       ${scan.found.length === 0
         ? nothingHere(`No ${words || group || ending ? 'matching ' : ''}item is ${stateName(state)}${scan.ended ? '' : ' so far'}`, hasEnded ? html`<p>Ended items are listed only for as long as the queue keeps them.</p>` : nothing)
         : html`<table class="fold">

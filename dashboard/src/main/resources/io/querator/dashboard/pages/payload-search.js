@@ -27,7 +27,7 @@ function row({ queue, found }) {
   return html`<tr>
     <td class="row"><a href=${itemLink(queue, item)}>${item.ended_at || item.dead_from ? outcome(item) : stateTitle(stateOf(found))}</a></td>
     <td class="row">${queueName(queue)}</td>
-    <td class="row"><span class="cut"><b><bdi>${item.kind}</bdi></b> <bdi>${item.reference || item.alias}</bdi></span></td>
+    <td class="row"><span class="whole"><b><bdi>${item.kind}</bdi></b> <bdi>${item.reference || item.alias}</bdi></span></td>
     <td class="row" data-l="Payload">${payloadStart(found)}</td>
     <td class="n half" data-l="Produced">${time(produced({ queue, found }))}</td>
     <td class="n late" data-l="Ended">${time(moment(item.ended_at ?? item.dead_at))}</td>
@@ -36,10 +36,12 @@ function row({ queue, found }) {
   </tr>`;
 }
 
-/** A retrying item of a group is in two lists, and is shown once. @param {Sweep} sweep @returns {Match[]} */
+/** Shows each job once. A retrying item of a group is in two lists, and a dead job has a kept record besides its dead letter. @param {Sweep} sweep @returns {Match[]} */
 function newestFirst({ scans }) {
   const all = scans.flatMap(scan => scan.found.map(found => ({ queue: scan.search.queue_name, found })));
-  return [...new Map(all.map(match => [match.found.item.id, match])).values()].sort((a, b) => Number(produced(b)) - Number(produced(a)));
+  const letters = new Set(all.map(({ found: { item } }) => !item.ended_at && `${item.dead_from} ${item.origin}`));
+  const once = all.filter(({ queue, found: { item } }) => !(item.ended_at && letters.has(`${queue} ${item.origin}`)));
+  return [...new Map(once.map(match => [match.found.item.id, match])).values()].sort((a, b) => Number(produced(b)) - Number(produced(a)));
 }
 
 /** @param {AbortSignal} signal */
@@ -60,7 +62,7 @@ export function matches({ query }, { draw }) {
   const within = query.get('queue');
   return {
     load: async signal => {
-      const search = { ...wanted(text.replace(/^(\w+:)\s+/, '$1')), preview: !hidesPayloads() || undefined };
+      const search = { ...wanted(text), preview: !hidesPayloads() || undefined };
       const lines = await (within ? oneQueue(within, Boolean(search.texts?.length), signal) : allQueues(signal));
       const queues = lines.map(({ queue_name }) => STATES.map(state => new Scan({ ...search, queue_name, state })));
       const sweep = new Sweep(queues, { total: lines.reduce((sum, line) => sum + itemsOf(line), 0), foundMax: SHOWN_MAX, signal, draw });

@@ -265,7 +265,7 @@ export const ofNodes = (findings, notices) => [
 ];
 
 /** Shows the commands in backticks as code. @param {string} advice */
-const withCode = advice => visible(advice).split(/`(querator [^`]*)`/).map((part, i) => (i % 2 ? html`<code>${part}</code>` : part));
+export const withCode = advice => visible(advice).split(/`(querator [^`]*)`/).map((part, i) => (i % 2 ? html`<code>${part}</code>` : part));
 
 /** @param {string[]} names */
 function few(names) {

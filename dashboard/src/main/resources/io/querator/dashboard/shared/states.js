@@ -59,8 +59,8 @@ export function linkedId(item) {
   return (isIndexed && item.origin) || item.id;
 }
 
-/** @param {string} queue @param {StorageItem} item */
-export const itemLink = (queue, item) => link(['item', queue, linkedId(item)]);
+/** A link with the current id also has the origin, which finds the item after a retry. @param {string} queue @param {StorageItem} item */
+export const itemLink = (queue, item) => link(['item', queue, linkedId(item)], { origin: linkedId(item) === item.origin ? undefined : item.origin });
 
 /** Links to the items of a queue that no column of its row counts. @param {import('../types.js').QueueOverview} line */
 export function occasionalCounts(line) {

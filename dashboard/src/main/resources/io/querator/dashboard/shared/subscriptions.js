@@ -20,7 +20,7 @@ function replay({ queue_name: queue, keep = '' }) {
   const order = { any: false };
   const now = new Date();
   const since = () => new Date(now.getTime() - Number(values.hours) * 3_600_000).toJSON();
-  const request = () => ({ queue_name: queue, name: `replay-${now.getTime()}`, to: values.to, kinds: values.kinds.split(/[ ,]+/).filter(Boolean), since: since(), until: now.toJSON(), accept_reordering: order.any || undefined });
+  const request = () => ({ queue_name: queue, name: `replay-${now.getTime()}`, to: values.to.trim(), kinds: values.kinds.split(/[ ,]+/).filter(Boolean), since: since(), until: now.toJSON(), accept_reordering: order.any || undefined });
   ask({
     title: `Replay the kept items of ${queue}?`,
     body: () => html`${field('to', 'Into', text(values, 'to', { required: true }), 'the queue that gets the copies')}
@@ -48,7 +48,7 @@ function remove(queue, name) {
     request: () => ['subscriptions.delete', request],
     run: async () => {
       await call('subscriptions.delete', request);
-      return 'Deleted';
+      return `Deleted the subscription ${name}`;
     },
   });
 }

@@ -85,6 +85,7 @@ class DashboardPageTest {
                 "mark.svg",
                 "uplot.js",
                 "uplot.css",
+                "dialogs/queue-settings.js",
                 "pages/item/item.js",
                 "pages/access.js",
                 "pages/cluster/cluster.js",

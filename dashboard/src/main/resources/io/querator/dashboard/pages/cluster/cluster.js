@@ -1,8 +1,8 @@
 // @ts-check
 // Is every partition served, by whom, and how long did the last failover take?
 import { html, nothing } from '../../lit-html.js';
-import { call, read } from '../../data/api.js';
-import { ask } from '../../dialogs/dialog.js';
+import { read } from '../../data/api.js';
+import { ask, callOrForce } from '../../dialogs/dialog.js';
 import { figures } from '../../data/queue-statistics.js';
 import { count, number, span } from '../../shared/format.js';
 import { loads } from './load.js';
@@ -45,13 +45,10 @@ function drain(node, drains) {
   ask({
     title: drains ? `Drain ${node.name}?` : `Let ${node.name} serve again?`,
     body: () =>
-      html`<p class="all">${drains ? `The other nodes take over its ${count(node.partitions, 'partition')}. The node keeps accepting calls, and can then be stopped without an interruption.` : 'The node gets its share of the partitions back.'}</p>`,
+      html`<p class="all">${drains ? `The node fails its readiness check, so load balancers stop sending it calls. If another node is active, the others take over its ${count(node.partitions, 'partition')}, and it can then be stopped without an interruption.` : 'The node gets its share of the partitions back.'}</p>`,
     button: () => (drains ? 'Drain' : 'Serve'),
     request: () => [name, request],
-    run: async () => {
-      await call(name, request);
-      return drains ? `${node.name} is handing over its partitions` : `${node.name} serves again`;
-    },
+    run: () => callOrForce(name, request, 'Drain', () => (drains ? `${node.name} is drained` : `${node.name} serves again`)),
   });
 }
 

@@ -3,6 +3,7 @@
 import { html, nothing } from '../../lit-html.js';
 import { Refusal, call } from '../../data/api.js';
 import { firstLine, hidesPayloads, visible } from '../../shared/format.js';
+import { hasFailedGather } from '../../dialogs/repair.js';
 import { actions } from './actions.js';
 import { facts, payload } from './details.js';
 import { JobReader, explain, mayRead } from '../../data/job.js';
@@ -31,6 +32,7 @@ const ADVICE = {
   part_missing: 'Stop waiting to continue without those parts, or cancel the job.',
 };
 
+const RESTART = 'A failed gather cannot run again by itself. Once the cause is fixed, restart the job.';
 const RERUN = 'A plain resume repeats this failure. Once the cause is fixed, you can rerun the failed step, unless a later step or a final failure handler has run.';
 
 /** @param {Job} job @param {boolean} hides */
@@ -44,7 +46,7 @@ function explanation(job, hides) {
     ${state === 'sleeping' && wouldWaitAgain(job) ? html`<p>The handler has stored the end of this pause, so the job cannot continue earlier. You can cancel it.</p>` : nothing}
     ${lacksProgress ? html`<p><b class="warn">Its progress is no longer kept, so it can be restarted but not resumed.</b></p>` : nothing}
     ${reasons.length > 0
-      ? html`<ol>${reasons.map(({ code, text, advice }) => html`<li class=${code === 'part_dead' ? 'dead' : 'warn'}>${visible(text)} <b>${ADVICE[code] ?? (/rerun.step/.test(advice ?? '') ? RERUN : visible(advice))}</b></li>`)}</ol>`
+      ? html`<ol>${reasons.map(({ code, text, advice }) => html`<li class=${code === 'part_dead' ? 'dead' : 'warn'}>${visible(text)} <b>${ADVICE[code] ?? (/rerun.step/.test(advice ?? '') ? (hasFailedGather(job) ? RESTART : RERUN) : visible(advice))}</b></li>`)}</ol>`
       : nothing}
   </section>`;
 }
@@ -133,8 +135,9 @@ export function item({ path, query }, shell) {
       hasSearched = false;
       return { job: last };
     }
-    if (last?.item.origin && last.item.origin !== id) {
-      id = last.item.origin;
+    const origin = last?.item.origin ?? query.get('origin');
+    if (origin && origin !== id) {
+      id = origin;
       shell.stay(link(['item', queue, id]));
       return {};
     }

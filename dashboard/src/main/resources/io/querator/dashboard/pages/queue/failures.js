@@ -31,11 +31,11 @@ const causeRow = (line, examined) => ({ cause = '', count: items, example = '' }
 const itemRow = info => found => {
   const { item } = found;
   return html`<tr>
-    <td class="row"><span class="cut"><a class="mono" href=${link(['item', info.queue_name, item.id])}>${item.id}</a> <bdi>${item.reference || item.kind}</bdi></span>
+    <td class="row"><span class="whole"><a class="mono" href=${link(['item', info.queue_name, item.id], { origin: item.origin })}>${item.id}</a> <bdi>${item.reference || item.kind}</bdi></span>
       <small class="cut" title=${item.error ?? ''}>${firstLine(item.error)}</small></td>
     <td class="n" data-l="Attempts"><b>${item.attempts}</b></td>
     <td class="n half" data-l="Next attempt">${item.retry_at ? time(moment(item.retry_at)) : item.is_leased ? 'running' : 'waiting'}</td>
-    <td class="n">${item.retry_at && may('storage/items.run', info) ? html`<button class="plain" @click=${() => runNow(info.queue_name, [found])}>Retry now…</button>` : nothing}</td>
+    <td class="n">${item.retry_at && may('storage/items.run', info) ? html`<button class="plain" @click=${() => runNow(info.queue_name, [found.item])}>Retry now…</button>` : nothing}</td>
   </tr>`;
 };
 

@@ -11,6 +11,7 @@ import { flowSettings, whoIsNext } from './lineup.js';
 import { figure, flow, tag } from '../../shared/widgets.js';
 import { failingEndpoints, pushSettings } from './push.js';
 import { SYSTEM, may } from '../../data/permissions.js';
+import { withCode } from '../../shared/problems.js';
 import { link } from '../../frame/router.js';
 import { schedules } from '../../shared/schedules.js';
 import { keeps, subscriptions, topicFlow } from '../../shared/subscriptions.js';
@@ -48,7 +49,7 @@ const reasons = (why, queue) => html`<section class=${why.reasons.some(reason =>
   <h2 id="why">${why.answer}</h2>
   ${fails(why) ? failures(why.line, why.info) : nothing}
   <ol>${told(why).map(
-    reason => html`<li class=${STATES[reason.code] ?? 'waiting'}>${visible(reason.text)} <b>${LINKED.has(reason.code) ? nothing : visible(reason.advice)}</b>
+    reason => html`<li class=${STATES[reason.code] ?? 'waiting'}>${visible(reason.text)} <b>${LINKED.has(reason.code) ? nothing : withCode(reason.advice ?? '')}</b>
       ${reason.id ? html`<a href=${link(['item', queue, reason.id])}>Open the job</a>` : nothing}
       ${LISTS[reason.code] ? html`<a href=${link(['queue', queue, LISTS[reason.code]])}>${reason.code === 'topic' ? 'See the kept items' : 'See them'}</a>` : nothing}</li>`,
   )}</ol>

@@ -330,7 +330,7 @@ class DashboardIT {
         .contains("Attempt 1 failed", "disk full", "Attempt 2 failed", MARKUP)
         .doesNotContain("Expires");
     tab.press("Stop waiting…");
-    tab.awaitText("continues without the missing ones");
+    tab.awaitText("without the results of 2 of its 3 parts");
     page.keyboard().press("Escape");
     tab.open(hash(segments, parts.get(1).item().getId()));
     tab.awaitText("no audio");
@@ -842,10 +842,13 @@ class DashboardIT {
     tab.open("#/cluster");
 
     tab.press("Drain");
+    tab.yes().click();
+    tab.fill("sure", "force");
     tab.confirm();
     tab.press("Serve");
     tab.confirm();
 
     tab.awaitText("Drain…");
+    assertThat(tab.takeProblems()).singleElement().asString().contains("cluster.drain");
   }
 }

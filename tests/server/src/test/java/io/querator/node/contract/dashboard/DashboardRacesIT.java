@@ -162,20 +162,18 @@ final class DashboardRacesIT {
   }
 
   @Test
-  void asksAgainBeforeItDeletesMoreItemsThanTheListHas() {
+  void deletesNoItemThatArrivesAfterTheCount() {
     queue.produceKinds(110);
     tab.open("#/queue/" + queue.name() + "/waiting");
     tab.page().getByLabel("Select all").check();
     tab.press("Delete all 110");
 
+    tab.awaitText("110 items will be deleted");
     queue.produce("a", "b");
-    answerWithName();
-
-    tab.awaitText("These are 112 items");
-    assertThat(queue.total()).isEqualTo(112);
     tab.fill("sure", queue.name());
     tab.confirm();
-    assertThat(queue.total()).isZero();
+
+    assertThat(queue.total()).isEqualTo(2);
   }
 
   @Test
