@@ -3,6 +3,7 @@ package io.querator.queue;
 import io.querator.queue.cancel.CancelResult;
 import io.querator.queue.checkpoint.CheckpointRequest;
 import io.querator.queue.suspend.BlockedJoins;
+import io.querator.storage.state.JoinRecord;
 import io.querator.storage.state.PartReport;
 import io.querator.storage.state.cancel.CancelScope;
 import io.querator.storage.state.cancel.Cancellation;
@@ -27,6 +28,9 @@ public sealed interface JobCommand<R> extends Command<R> {
 
   /// Starts to watch the row at `position`; see [ItemWatches#watch].
   record Watch(long position) implements JobCommand<CompletableFuture<Boolean>> {}
+
+  /// Returns the join of a leased job whose parts have all ended, if this owner remembers it.
+  record LeasedJoin(ItemId id) implements JobCommand<Optional<JoinRecord>> {}
 
   /// Returns the positions of the items with a group that wait for their parts.
   record JoinsInGroups() implements JobCommand<List<Long>> {}

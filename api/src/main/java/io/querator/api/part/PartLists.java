@@ -12,6 +12,8 @@ import io.querator.client.message.QueuePart;
 import io.querator.client.message.QueuePartsRequest;
 import io.querator.client.message.QueuePartsResponse;
 import io.querator.queue.ItemId;
+import io.querator.queue.JobCommand;
+import io.querator.queue.Outcome;
 import io.querator.queue.Partition;
 import io.querator.queue.budget.MemoryPool;
 import io.querator.queue.budget.Reservation;
@@ -28,6 +30,7 @@ import io.querator.storage.item.Heads;
 import io.querator.storage.item.ItemChain;
 import io.querator.storage.item.ItemExtra;
 import io.querator.storage.item.ItemHead;
+import io.querator.storage.state.JoinRecord;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -49,6 +52,38 @@ record PartLists(QueueLookup queues, Deadlines deadlines)
 
   @Override
   public QueuePartsResponse handle(
+      ServedQueue queue, PartitionSlot slot, QueuePartsRequest request, RequestContext context) {
+    return ofLeasedJob(queue, slot, request, context)
+        .orElseGet(() -> ofAnyJob(queue, slot, request, context));
+  }
+
+  /// Answers a worker without reading its job or its join, which the owner remembers from the
+  /// lease.
+  ///
+  /// @return empty unless this node owns `slot` and remembers the join
+  Optional<QueuePartsResponse> ofLeasedJob(
+      ServedQueue queue, PartitionSlot slot, QueuePartsRequest request, RequestContext context) {
+    Partition open = slot.partitionNow();
+    if (open == null || PartsHandler.searches(request)) {
+      return Optional.empty();
+    }
+    JobCommand.LeasedJoin question = new JobCommand.LeasedJoin(ItemSearches.id(request.getId()));
+    if (!(queue.call(slot, question, deadlines.of(context, ItemSearches.TIMEOUT))
+        instanceof Outcome.Done<Optional<JoinRecord>>(var known))) {
+      return Optional.empty();
+    }
+    ChainReader reader = new ChainReader(open.store(), open.opened());
+    return known
+        .flatMap(join ->
+            reader.endedParts(
+                join,
+                request.getPivot(),
+                PartsHandler.limit(request),
+                bytes -> CallMemory.reserve(queues.memory(queue, context), bytes)))
+        .map(page -> QueuePartsResponse.newBuilder().addAllItems(messages(page)).build());
+  }
+
+  private QueuePartsResponse ofAnyJob(
       ServedQueue queue, PartitionSlot slot, QueuePartsRequest request, RequestContext context) {
     ItemId id = ItemSearches.id(request.getId());
     long deadline = deadlines.of(context, ItemSearches.TIMEOUT);
@@ -99,7 +134,7 @@ record PartLists(QueueLookup queues, Deadlines deadlines)
                   request.getPivot(),
                   PartsHandler.limit(request),
                   bytes -> CallMemory.reserve(memory, bytes))
-              .map(page -> page.stream().map(part -> PartMessages.of(part).build()).toList());
+              .map(PartLists::messages);
     }
     if (parts.isEmpty() && !slot.isOpen(open)) {
       throw new MovedException(slot.index()); // The next owner may have replaced the join's record.
@@ -107,6 +142,10 @@ record PartLists(QueueLookup queues, Deadlines deadlines)
     return QueuePartsResponse.newBuilder()
         .addAllItems(parts.orElseThrow(() -> PartsHandler.missing(id)))
         .build();
+  }
+
+  private static List<QueuePart> messages(List<ChainReader.EndedPart> page) {
+    return page.stream().map(part -> PartMessages.of(part).build()).toList();
   }
 
   private static Stream<QueuePart> open(
@@ -128,7 +167,7 @@ record PartLists(QueueLookup queues, Deadlines deadlines)
     for (List<ItemHead> page : Heads.pages(bySize, SEARCH_PAGE_BYTES)) {
       boolean brief = readBytes >= REPORTS_BYTES;
       if (brief && failed >= progress.counts().failed()) {
-        page.forEach(row -> parts.add(PartMessages.completed(row)));
+        page.forEach(row -> parts.addAll(PartMessages.completed(row)));
         continue;
       }
       long kept = memory.bytes();

@@ -6,10 +6,11 @@ import io.querator.queue.chain.ChainReader;
 import io.querator.service.join.Obstacle;
 import io.querator.service.join.PartState;
 import io.querator.service.join.SeenPart;
-import io.querator.storage.item.ChainRows;
 import io.querator.storage.item.ErrorCause;
 import io.querator.storage.item.ItemHead;
 import io.querator.storage.state.PartReport;
+import io.querator.storage.state.PartResults;
+import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /// Converts parts to the messages of the API.
@@ -65,12 +66,12 @@ final class PartMessages {
     return (brief ? part.setError(ErrorCause.of(part.getError())) : part).build();
   }
 
-  /// Converts a completed part whose report has not been read.
-  static QueuePart completed(ItemHead row) {
-    return QueuePart.newBuilder()
-        .setPart(ChainRows.partOf(row))
-        .setState(PartState.COMPLETED.text())
-        .setEndedAt(Timestamps.of(row.placedAt()))
-        .build();
+  /// Converts the parts of a row that has not been read, and that has only completed parts.
+  static List<QueuePart> completed(ItemHead row) {
+    QueuePart.Builder part =
+        QueuePart.newBuilder()
+            .setState(PartState.COMPLETED.text())
+            .setEndedAt(Timestamps.of(row.placedAt()));
+    return PartResults.parts(row).mapToObj(number -> part.setPart(number).build()).toList();
   }
 }

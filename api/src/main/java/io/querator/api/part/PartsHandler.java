@@ -24,6 +24,7 @@ import io.querator.storage.item.ErrorCause;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.stream.Collectors;
@@ -36,13 +37,13 @@ public final class PartsHandler implements CallHandler<QueuePartsRequest, QueueP
   private static final int LIMIT_MAX = 1_000;
 
   private final QueueLookup queues;
+  private final PartLists lists;
   private final PartitionCall<QueuePartsRequest, QueuePartsResponse> partition;
 
   public PartsHandler(QueueLookup queues, Deadlines deadlines, Routes routes) {
     this.queues = queues;
-    partition =
-        routes.onPartitions(
-            Call.QUEUE_PARTS, QueuePartsRequest::getQueueName, new PartLists(queues, deadlines));
+    lists = new PartLists(queues, deadlines);
+    partition = routes.onPartitions(Call.QUEUE_PARTS, QueuePartsRequest::getQueueName, lists);
   }
 
   /// The part that the owner of the item's partition executes.
@@ -56,10 +57,16 @@ public final class PartsHandler implements CallHandler<QueuePartsRequest, QueueP
         queues.find(request.getQueueName(), context.access(), Permission.QUEUE_STATS);
     ItemId id = ItemSearches.id(request.getId());
     check(request);
+    JobRoutes jobs = new JobRoutes(queues.service());
+    // The id of a leased job names its partition, so the job need not be looked up.
+    Optional<QueuePartsResponse> leased =
+        Optional.ofNullable(jobs.needsLookup(queue) ? queue.partition(id.partition()) : null)
+            .flatMap(named -> lists.ofLeasedJob(queue, named, request, context));
+    if (leased.isPresent()) {
+      return leased.get();
+    }
     PartitionSlot slot =
-        new JobRoutes(queues.service())
-            .partitionOf(queue, id, context, ItemSearches.TIMEOUT)
-            .orElseThrow(() -> missing(id));
+        jobs.partitionOf(queue, id, context, ItemSearches.TIMEOUT).orElseThrow(() -> missing(id));
     QueuePartsResponse found = partition.on(queue, slot, request, context, ItemSearches.TIMEOUT);
     return searches(request) ? select(found.getItemsList(), request, context.access()) : found;
   }

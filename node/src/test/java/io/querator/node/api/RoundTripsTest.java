@@ -135,7 +135,7 @@ class RoundTripsTest {
   }
 
   @Test
-  void thePartsOfAJoinTakeFourReads() {
+  void thePartsOfALeasedJoinTakeOneRead() {
     call("queue.split", "'id':'" + running() + "','parts':[{}]");
     call("queue.complete", "'request_timeout':'1m','ids':['" + lease() + "']");
     String parent = lease();
@@ -145,10 +145,7 @@ class RoundTripsTest {
           call("queue.parts", "'id':'" + parent + "'");
           return List.copyOf(calls);
         },
-        "items",
-        "keys",
-        "due",
-        "items");
+        "subqueue");
   }
 
   @Test

@@ -23,8 +23,8 @@ import io.querator.storage.state.SubscriptionCursor;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// What a partition remembers about its [ChainRows]. Its size does not depend on the number of kept
-/// items or joins. Owned by the partition loop.
+/// What a partition remembers about its [ChainRows]. Its size has a bound that does not depend on
+/// the number of kept items or joins. Owned by the partition loop.
 public final class ChainMemory {
   private static final long PARKED_CHECK_MICROS = 60_000_000;
   private static final int PAGE_KEYS = 1_000;
@@ -41,6 +41,7 @@ public final class ChainMemory {
   public final Subscriptions subscriptions = new Subscriptions();
   public final KeptSweep keptSweep = new KeptSweep();
   public final JoinSweep joinSweep = new JoinSweep();
+  public final RecentJoins recentJoins = new RecentJoins();
   final KeptJoins keptJoins = new KeptJoins();
   public final LocationBackfill locations = new LocationBackfill();
 

@@ -112,6 +112,7 @@ public final class ChainTurn {
 
   public void moved(ItemHead head, Move move) {
     chains.watches.changed(head.position());
+    chains.recentJoins.left(head.position());
     if (chains.isInUse() && head.isItem()) {
       departure(head).move = move;
     }
@@ -120,6 +121,7 @@ public final class ChainTurn {
   /// Records that an item's row is deleted. Unless the item has [#ended], it counts as removed.
   public void removed(ItemHead head) {
     chains.watches.changed(head.position());
+    chains.recentJoins.left(head.position());
     if (chains.isInUse() && head.isUnfinished()) {
       Departure departure = departure(head);
       departure.move = null;
@@ -495,7 +497,7 @@ public final class ChainTurn {
 
   private Joins joins() {
     if (joins == null) {
-      joins = new Joins(reader());
+      joins = new Joins(reader(), chains.recentJoins);
     }
     return joins;
   }

@@ -13,7 +13,9 @@ import io.querator.storage.item.ItemHead;
 import io.querator.storage.item.Position;
 import io.querator.storage.item.StoredItem;
 import io.querator.storage.state.PartReport;
+import io.querator.storage.state.PartResults;
 import java.time.Instant;
+import java.util.List;
 
 /// Inserts and deletes [ChainRows], and keeps their counts. Owned by the partition loop; lives for
 /// one turn.
@@ -48,6 +50,20 @@ record ChainWriter(TurnContext turn) {
     ItemChain.Send send = new ItemChain.Send(queue, partition, 0, 0, null, false);
     ItemExtra extra = ItemExtra.NONE.with(ItemChain.sent(null, null, send));
     addToLane(ChainRows.lane(ChainRows.REPORTS, send.anchor()), report.with(extra), NO_EXPIRY);
+  }
+
+  /// Stores reports about different parts of the join with the number `join`.
+  void results(long join, List<PartReport> reports) {
+    if (turn.tryUseCompactChains()) {
+      for (PartResults row : PartResults.pack(reports)) {
+        insert(row.dueAt(join), row.encode(), turn.now(), NO_EXPIRY, 0, row.label());
+      }
+      return;
+    }
+    // Previous release: it reads only rows with a single report.
+    for (PartReport report : reports) {
+      insert(ChainRows.partResult(join, report.part()), report.encode(), turn.now(), NO_EXPIRY, 0);
+    }
   }
 
   private ItemHead addToLane(long lane, ItemContent content, long expireAt) {
@@ -86,6 +102,11 @@ record ChainWriter(TurnContext turn) {
   }
 
   ItemHead insert(long dueAt, ItemContent content, long createdAt, long expireAt, int attempts) {
+    return insert(dueAt, content, createdAt, expireAt, attempts, "");
+  }
+
+  private ItemHead insert(
+      long dueAt, ItemContent content, long createdAt, long expireAt, int attempts, String label) {
     PartitionMemory memory = turn.memory();
     ItemHead head =
         new ItemHead(
@@ -96,7 +117,7 @@ record ChainWriter(TurnContext turn) {
                 dueAt,
                 attempts,
                 0,
-                "")
+                label)
             .sizedFor(content);
     turn.changes().insert(new StoredItem(head, content));
     return head;

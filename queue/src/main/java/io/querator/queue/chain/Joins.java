@@ -19,13 +19,13 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
-import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /// The [JoinRecord]s that one turn reads and changes.
 final class Joins {
   private final ChainReader reader;
+  private final RecentJoins recent;
   private final Set<KeyHash> asked = new HashSet<>();
   private final Map<KeyHash, KeyEntry> stored = new HashMap<>();
   private final Map<KeyHash, JoinRecord> current = new HashMap<>();
@@ -35,7 +35,8 @@ final class Joins {
 
   private record Place(String parent, long position) {}
 
-  Joins(ChainReader reader) {
+  Joins(ChainReader reader, RecentJoins recent) {
+    this.recent = recent;
     this.reader = reader;
   }
 
@@ -54,12 +55,24 @@ final class Joins {
         place -> JoinRecord.hash(place.parent(), place.position()));
   }
 
-  /// Reads the joins that are not known yet. Blocks.
+  /// Reads the joins that are not known yet. Blocks unless all are among the [RecentJoins].
   void prefetch(Stream<KeyHash> hashes) {
-    Map<KeyHash, KeyEntry> rows =
-        reader.joins(hashes.filter(asked::add).collect(Collectors.toSet()));
-    stored.putAll(rows);
-    rows.forEach((hash, row) -> current.put(hash, JoinRecord.decode(row)));
+    Set<KeyHash> unknown = new HashSet<>();
+    for (KeyHash hash : hashes.filter(asked::add).toList()) {
+      KeyEntry row = recent.row(hash);
+      if (row == null) {
+        unknown.add(hash);
+      } else {
+        found(hash, row);
+      }
+    }
+    reader.joins(unknown).forEach(this::found);
+  }
+
+  private void found(KeyHash hash, KeyEntry row) {
+    stored.put(hash, row);
+    current.put(hash, JoinRecord.decode(row));
+    recent.remember(hash, row);
   }
 
   /// Returns a join that was prefetched or put, or null if it does not exist.
@@ -96,10 +109,13 @@ final class Joins {
       if (before != null) {
         changes.removeKey(before.hash());
       }
-      if (after != null) {
+      if (after == null) {
+        recent.forget(hash);
+      } else {
         KeyEntry written = after.encode(before == null ? hash : before.hash().twin());
         changes.addKey(written);
         stored.put(hash, written);
+        recent.remember(hash, written);
       }
     }
     changed.clear();
@@ -121,6 +137,7 @@ final class Joins {
     if (join == null) {
       return row;
     }
+    recent.leased(row.position(), join);
     ItemExtra extra = row.extra();
     return new StoredItem(row.head(), row.content().with(extra.with(counted(extra.chain(), join))));
   }

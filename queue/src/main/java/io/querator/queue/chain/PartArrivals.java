@@ -8,31 +8,28 @@ import io.querator.storage.item.ItemHead;
 import io.querator.storage.state.JoinRecord;
 import io.querator.storage.state.KeyHash;
 import io.querator.storage.state.PartReport;
+import io.querator.storage.state.PartResults;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.HashSet;
+import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
-import java.util.stream.Collectors;
 
 /// Adds the reports about ended parts to their joins. Owned by the partition loop; lives for one
 /// turn.
 
 record PartArrivals(TurnContext turn, Joins joins) {
-  /// Stores the reports whose items are still waiting, and drops the others. Blocks.
+  /// Stores the reports whose items are still waiting, and drops the others. May block.
   ///
   /// @return the items whose last part has ended
   List<ItemHead> add(List<PartReport> reports) {
     joins.prefetch(reports.stream().map(joins::hashOf));
-    Map<Long, ItemHead> heads =
-        turn.rows()
-            .heads(
-                reports.stream()
-                    .map(PartReport::join)
-                    .distinct()
-                    .filter(at -> !turn.changes().writes(at))
-                    .toList());
+    Map<Long, ItemHead> heads = parents(reports);
     Set<Long> results = storedResults(reports);
+    Map<Long, List<PartReport>> byJoin = new LinkedHashMap<>();
     List<ItemHead> complete = new ArrayList<>();
     for (PartReport report : reports) {
       KeyHash hash = joins.hashOf(report);
@@ -41,40 +38,61 @@ record PartArrivals(TurnContext turn, Joins joins) {
       if (before == null
           || before.ended() == before.total()
           || head == null
-          || !turn.rows().isDelayed(head)) {
-        continue;
-      }
-      long dueAt = ChainRows.partResult(before.number(), report.part());
-      if (!results.add(dueAt)) {
+          || !turn.rows().isDelayed(head)
+          || !results.add(ChainRows.partResult(before.number(), report.part()))) {
         continue;
       }
       JoinRecord after = before.plus(report.ending().isCompleted());
       joins.put(hash, after);
-
-      new ChainWriter(turn).insert(dueAt, report.encode(), turn.now(), ChainWriter.NO_EXPIRY, 0);
+      byJoin.computeIfAbsent(after.number(), _ -> new ArrayList<>()).add(report);
       turn.memory().chains.watches.changed(head.position());
       if (after.ended() == after.total()) {
         complete.add(head);
       }
     }
+    byJoin.forEach(new ChainWriter(turn)::results);
     return complete;
   }
 
-  /// Returns the due times of the results that these reports would repeat. A part is reported twice
-  /// if [io.querator.queue.JobCommand.FailParts] crosses its own report. One of the two reports is
-  /// then a failure without an origin, so a join without failures needs no read.
-  private Set<Long> storedResults(List<PartReport> reports) {
-    List<DueRange> ranges = new ArrayList<>();
+  /// Returns the rows at which the items of `reports` began to wait, by position.
+  private Map<Long, ItemHead> parents(List<PartReport> reports) {
+    Map<Long, ItemHead> heads = new HashMap<>();
+    Set<Long> unread = new HashSet<>();
     for (PartReport report : reports) {
-      JoinRecord join = joins.get(joins.hashOf(report));
-      if (join != null && (join.failed() > 0 || report.origin().isEmpty())) {
-        long dueAt = ChainRows.partResult(join.number(), report.part());
-        ranges.add(new DueRange(new Due(dueAt, Long.MIN_VALUE), dueAt));
+      if (!turn.changes().writes(report.join())) {
+        ItemHead cached = turn.memory().delayed.get(report.join());
+        if (cached == null) {
+          unread.add(report.join());
+        } else {
+          heads.put(report.join(), cached);
+        }
       }
     }
-    return turn.rows().firsts(ranges, 1).stream()
-        .flatMap(List::stream)
-        .map(row -> row.due().dueAt())
-        .collect(Collectors.toCollection(HashSet::new));
+    heads.putAll(turn.rows().heads(unread));
+    return heads;
+  }
+
+  /// Returns the stored results that these reports might repeat, each as [ChainRows#partResult] of
+  /// its own part. A part is reported twice if [io.querator.queue.JobCommand.FailParts] crosses its
+  /// own report. One of the two reports is then a failure without an origin, so a join without
+  /// failures needs no read.
+  private Set<Long> storedResults(List<PartReport> reports) {
+    Set<DueRange> blocks = new LinkedHashSet<>();
+    for (PartReport report : reports) {
+      JoinRecord join = joins.get(joins.hashOf(report));
+      if (join != null && join.ended() > 0 && (join.failed() > 0 || report.origin().isEmpty())) {
+        long first = ChainRows.partResult(join.number(), PartResults.blockOf(report.part()));
+        blocks.add(
+            new DueRange(new Due(first, Long.MIN_VALUE), first + PartResults.BLOCK_PARTS - 1));
+      }
+    }
+    Set<Long> stored = new HashSet<>();
+    for (List<ItemHead> block : turn.rows().firsts(List.copyOf(blocks), PartResults.BLOCK_PARTS)) {
+      for (ItemHead row : block) {
+        PartResults.parts(row)
+            .forEach(part -> stored.add(ChainRows.partResult(ChainRows.joinOf(row), part)));
+      }
+    }
+    return stored;
   }
 }

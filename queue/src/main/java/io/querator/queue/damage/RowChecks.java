@@ -11,6 +11,7 @@ import io.querator.storage.item.Subqueue;
 import io.querator.storage.state.ChainSummary;
 import io.querator.storage.state.OutboxReceipt;
 import io.querator.storage.state.PartReport;
+import io.querator.storage.state.PartResults;
 import io.querator.storage.state.StateEntry;
 import io.querator.storage.state.StoredSchedule;
 import io.querator.storage.state.SubscriptionCursor;
@@ -79,7 +80,8 @@ final class RowChecks {
           extra.chain().send() != null
               && (TransferSource.ofLane(head.lane()) != TransferSource.REPORTS
                   || isReport(row.content()));
-      case PART_RESULT -> isReport(row.content());
+      case PART_RESULT ->
+          PartResults.decode(row).reports().stream().allMatch(report -> report.ending() != null);
       case KEPT -> extra.chain().ending() != null;
       case CRON_SCHEDULE -> isSchedule(row.content());
     };

@@ -151,6 +151,7 @@ public record TurnPrefetch(
           JobCommand.Checkpoints<?> _,
           JobCommand.Watch _,
           TransferCommand.Cursors _,
+          JobCommand.LeasedJoin _,
           JobCommand.JoinsInGroups _,
           JobCommand.ReportBlocked _,
           JobCommand.FailParts _,

@@ -365,6 +365,10 @@ public final class Turn {
           case LeaseCommand.Complete complete -> leased.complete(complete);
           case LeaseCommand.Split split -> leased.split(split);
           case JobCommand.Watch(var position) -> memory().chains.watches.watch(position);
+          case JobCommand.LeasedJoin(var id) ->
+              Optional.ofNullable(memory().chains.recentJoins.ofLeased(id.position()))
+                  .filter(_ ->
+                      id.partition().equals(memory().key()) && memory().leases.find(id) != null);
           case JobCommand.JoinsInGroups _ -> memory().chains.suspended.joinsInGroups();
           case JobCommand.ReportBlocked(var blocked) -> memory().chains.suspended.report(blocked);
           case JobCommand.FailParts(var reports) -> {

@@ -5,7 +5,6 @@ import io.querator.queue.chain.ChainReader;
 import io.querator.queue.turn.TurnContext;
 import io.querator.service.NodeService;
 import io.querator.storage.PartitionKey;
-import io.querator.storage.item.ChainRows;
 import io.querator.storage.item.ItemChain;
 import io.querator.storage.state.PartReport;
 import java.time.Duration;
@@ -61,8 +60,7 @@ final class DeletedQueues {
     if (gone.size() < split.targets().anchors().size()) {
       reader
           .progress(join.item().origin(), split)
-          .ifPresent(
-              progress -> progress.results().forEach(row -> ended.set(ChainRows.partOf(row))));
+          .ifPresent(progress -> progress.ended().forEach(ended::set));
     }
     List<Long> anchors = split.targets().ofParts(split.total());
     for (int part = 0; part < split.total(); part++) {

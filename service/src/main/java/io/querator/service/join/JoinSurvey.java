@@ -8,7 +8,6 @@ import io.querator.service.NodeService;
 import io.querator.service.Queues;
 import io.querator.service.ServedQueue;
 import io.querator.service.routing.PartitionSlot;
-import io.querator.storage.item.ChainRows;
 import java.util.BitSet;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
@@ -107,7 +106,7 @@ public final class JoinSurvey {
     search.progress =
         reader.progress(search.join.item().origin(), search.join.split()).orElse(null);
     if (search.progress != null) {
-      search.progress.results().forEach(row -> search.ended.set(ChainRows.partOf(row)));
+      search.progress.ended().forEach(search.ended::set);
     }
   }
 

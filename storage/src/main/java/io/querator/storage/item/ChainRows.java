@@ -48,14 +48,14 @@ public final class ChainRows {
     return KEPT | (originPosition & NUMBER_MASK);
   }
 
-  /// Returns the due time of the result of one part.
+  /// Returns the due time of a row with results; see [io.querator.storage.state.PartResults].
   ///
   /// @param join the number of the join within its partition
   public static long partResult(long join, int part) {
     return PART_RESULTS | join << PART_BITS | part;
   }
 
-  /// Returns the number of the part whose result is `row`.
+  /// Returns the `part` in the due time of a row with results.
   public static int partOf(ItemHead row) {
     return (int) (row.dueAt() & (1 << PART_BITS) - 1);
   }
@@ -65,7 +65,7 @@ public final class ChainRows {
     return (row.dueAt() & NUMBER_MASK) >> PART_BITS;
   }
 
-  /// Returns the range of a join's results, starting at the part `from`.
+  /// Returns the range of a join's results, starting at the due time of the part `from`.
   public static DueRange partResults(long join, int from) {
     return new DueRange(
         new Due(partResult(join, 0) + from, Long.MIN_VALUE), partResult(join + 1, 0) - 1);
