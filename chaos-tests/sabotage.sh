@@ -27,6 +27,9 @@ finder() {
     outbox-unnumbered) echo lose-commits,kill-database --orders 50000 --load 5 ;;
     declined-dropped) echo kill-database,lose-commits --workflows 180 --load 0 ;;
     join-early) echo kill-database,lose-commits --workflows 180 --load 0 ;;
+    results-swapped) echo none --workflows 180 --load 0 ;;
+    local-counted-twice) echo none --workflows 180 --load 0 ;;
+    local-part-sent) echo none --workflows 180 --load 0 ;;
     dead-unkept) echo kill-database,lose-commits --workflows 180 --load 0 ;;
     replay-gap) echo none --workflows 180 --load 0 ;;
     cancel-forgotten) echo kill-database --jobs 600 --load 0 ;;

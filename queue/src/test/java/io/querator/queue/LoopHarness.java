@@ -6,6 +6,7 @@ import io.querator.queue.AddCommand.NewItem;
 import io.querator.queue.AddCommand.Produce;
 import io.querator.queue.LeaseCommand.GiveBack;
 import io.querator.queue.budget.MemoryPools;
+import io.querator.queue.chain.ChainReader;
 import io.querator.queue.cron.RunTargets;
 import io.querator.queue.loop.Mailbox;
 import io.querator.queue.loop.PartitionLoop;
@@ -102,6 +103,9 @@ public final class LoopHarness {
 
   /// False: the cluster has an older node, so the partition uses the protocol of 0.2.0.
   public boolean startsBatches = true;
+
+  /// False while the cluster has a node of the previous release.
+  public boolean allNodesAreNew = true;
 
   /// Executes what the partition sends, in the place of the scripted targets above.
   public @Nullable Function<Command<?>, Outcome<?>> recipient;
@@ -221,6 +225,11 @@ public final class LoopHarness {
 
   public List<ItemHead> storedRows() {
     return store.heads(reader(), new PositionRange(Long.MIN_VALUE, Long.MAX_VALUE), 10_000);
+  }
+
+  /// Reads through the same store as the loop.
+  ChainReader chains() {
+    return new ChainReader(storeOfLoop, reader());
   }
 
   private static Opened reader() {

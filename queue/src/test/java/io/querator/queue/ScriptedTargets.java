@@ -35,6 +35,11 @@ final class ScriptedTargets implements TransferTargets, LegacyTransfers {
   }
 
   @Override
+  public boolean allNodesAreNew() {
+    return harness.allNodesAreNew;
+  }
+
+  @Override
   public boolean exists(TransferSender sender) {
     return !sender.queue().equals("deleted");
   }
@@ -48,6 +53,11 @@ final class ScriptedTargets implements TransferTargets, LegacyTransfers {
       case NO_SUCH_QUEUE -> new Routing.NoSuchQueue();
       case FAILED -> new Routing.Unavailable();
     };
+  }
+
+  @Override
+  public boolean leadsTo(TransferTarget target, PartitionKey anchor, PartitionKey partition) {
+    return anchor.equals(partition) && availability(target.queue()) == Delivery.TAKEN;
   }
 
   private Delivery availability(String queue) {

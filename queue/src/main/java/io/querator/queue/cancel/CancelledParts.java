@@ -2,12 +2,12 @@ package io.querator.queue.cancel;
 
 import io.querator.queue.JobCommand;
 import io.querator.queue.memory.PartitionMemory;
-import io.querator.queue.transfer.Transfer;
 import io.querator.queue.transfer.TransferEvent;
 import io.querator.queue.transfer.TransferLane;
 import io.querator.queue.turn.TurnContext;
 import io.querator.storage.PartitionStore;
 import io.querator.storage.item.ItemChain;
+import io.querator.storage.item.ItemContent;
 import io.querator.storage.item.ItemExtra;
 import io.querator.storage.item.ItemHead;
 import io.querator.storage.item.JobRuns;
@@ -24,6 +24,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.BiConsumer;
+import java.util.stream.Stream;
 
 /// Finds the parts of cancelled jobs in a partition, whether they are leased, waiting, unsent or
 /// just arriving. Owned by the partition loop; lives for one turn. All methods may block.
@@ -125,15 +126,15 @@ public record CancelledParts(PartitionStore store, TurnContext turn, CancelTarge
     turn.chain().withExtras(page, check);
   }
 
-  /// Must be called for the items of an accepted batch. Those that are parts of cancelled jobs are
-  /// added like the others, but get a tombstone in the same commit.
-  public void arriving(List<Transfer> transfers) {
+  /// Must be called for the items that arrive from other jobs or queues. Those that are parts of
+  /// cancelled jobs are added like the others, but get a tombstone in the same commit.
+  public void arriving(Stream<ItemContent> items) {
     if (!cancels().jobs.mayExist()) {
       return;
     }
     Set<String> jobs = new LinkedHashSet<>();
-    for (Transfer transfer : transfers) {
-      byte[] stored = transfer.item().content().extra();
+    for (ItemContent content : items.toList()) {
+      byte[] stored = content.extra();
       ItemExtra item = ItemChain.mayHavePart(stored) ? ItemExtra.decode(stored) : ItemExtra.NONE;
       cancels().tombstones.sweepAgainFor(item);
       if (cancels().tombstones.ofItem(item) == null) {

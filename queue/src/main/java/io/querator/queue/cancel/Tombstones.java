@@ -37,7 +37,7 @@ public final class Tombstones {
     this.share = share;
   }
 
-  boolean isEmpty() {
+  public boolean isEmpty() {
     return byNumber.isEmpty();
   }
 

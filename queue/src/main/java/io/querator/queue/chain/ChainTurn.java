@@ -7,6 +7,7 @@ import io.querator.queue.Command;
 import io.querator.queue.DropReason;
 import io.querator.queue.flow.GroupHolds;
 import io.querator.queue.memory.PartitionMemory;
+import io.querator.queue.transfer.TransferTargets;
 import io.querator.queue.turn.IncomingItems;
 import io.querator.queue.turn.TurnContext;
 import io.querator.storage.PartitionStore;
@@ -54,7 +55,8 @@ import org.jspecify.annotations.Nullable;
 ///    for the parent is inserted as an outgoing row.
 /// 4. The turn commits the kept row and the report together, so a crash cannot separate them.
 /// 5. A transfer later carries the report to the parent's partition. There [PartArrivals] counts
-///    it, and wakes the parent if it was the last.
+///    it, and wakes the parent if it was the last. If the parent is in this partition, the same
+///    turn does that without an outgoing row; see [LocalParts].
 ///
 /// ## Invariants
 ///
@@ -84,17 +86,22 @@ public final class ChainTurn {
   /// By the position that the item leaves.
   private final Map<Long, Departure> departures = new LinkedHashMap<>();
 
+  /// How many of the first `departures` have had their [DepartureEffects] written.
+  private int withEffects;
+
   private final List<PartReport> reports = new ArrayList<>();
   private final List<ItemHead> deletedKept = new ArrayList<>();
+  private final LocalParts local;
   private @Nullable Joins joins;
   private boolean finished;
 
-  public ChainTurn(PartitionStore store, TurnContext turn) {
+  public ChainTurn(PartitionStore store, TurnContext turn, TransferTargets targets) {
     this.store = store;
     this.turn = turn;
     memory = turn.memory();
     chains = memory.chains;
     aliases = new Aliases(turn);
+    local = new LocalParts(turn, targets);
     chains.locations.beginTurn(turn.settings().keeping().keeps(), memory.lastNumber());
     if (turn.settings().keeping().keeps()) {
       chains.use();
@@ -264,7 +271,7 @@ public final class ChainTurn {
     new ChainWriter(turn).report(chain, "", ItemChain.Ending.CANCELLED, error);
   }
 
-  /// Adds the follow-ups, parts and copies of an accepted batch.
+  /// Adds follow-ups, parts and copies that have reached this partition.
   public void arrived(List<AddCommand.NewItem> items, IncomingItems incoming) {
     if (!chains.isInUse()
         && items.stream()
@@ -326,10 +333,14 @@ public final class ChainTurn {
     if (memory.checkpoints.isInUse()) {
       wake.accept(turn.checkpoints().toWake());
     }
-    if (!reports.isEmpty()) {
-      wake.accept(new PartArrivals(turn, joins()).add(reports));
+    HandlerJobs handlers = new HandlerJobs(turn, incoming, Command.AT_ONCE);
+    writeEffects(handlers);
+    List<PartReport> localReports = local.close(incoming);
+    if (!reports.isEmpty() || !localReports.isEmpty()) {
+      wake.accept(new PartArrivals(turn, joins()).add(reports, localReports));
+      writeEffects(handlers);
     }
-    writeDepartures(new HandlerJobs(turn, incoming, Command.AT_ONCE));
+    writeRecords();
   }
 
   /// Writes the consequences for expired items that the assignment has dead-lettered since
@@ -338,7 +349,8 @@ public final class ChainTurn {
     assert finished : "items were assigned before the commands' consequences were written";
     if (!departures.isEmpty()) {
       // The turn has finished with its subqueues, so a later turn must put new jobs there.
-      writeDepartures(new HandlerJobs(turn, incoming, incoming.earliestScheduled()));
+      writeEffects(new HandlerJobs(turn, incoming, incoming.earliestScheduled()));
+      writeRecords();
     }
   }
 
@@ -352,12 +364,22 @@ public final class ChainTurn {
     return finished && departures.isEmpty();
   }
 
-  private void writeDepartures(HandlerJobs handlers) {
-    readExtras();
+  /// Writes the [DepartureEffects] of the departures that were recorded since the last call.
+  private void writeEffects(HandlerJobs handlers) {
+    Map<Long, Departure> added = new LinkedHashMap<>();
+    departures.entrySet().stream()
+        .skip(withEffects)
+        .forEach(one -> added.put(one.getKey(), one.getValue()));
+    withEffects = departures.size();
+    readExtras(added);
     if (memory.checkpoints.isInUse()) {
-      noteCheckpoints();
+      noteCheckpoints(added);
     }
-    new DepartureEffects(turn, reader(), joins(), handlers).write(departures.values());
+    new DepartureEffects(turn, joins(), handlers, local).write(added.values());
+  }
+
+  /// Writes the records that depend on all departures together.
+  private void writeRecords() {
     if (chains.hasParkedJobs) {
       turn.parked()
           .follow(
@@ -379,14 +401,15 @@ public final class ChainTurn {
       aliases.writeArrivals();
     }
     departures.clear();
+    withEffects = 0;
     joins().write(turn.changes());
     chains.writeSummary(turn.changes());
   }
 
-  private void readExtras() {
+  private void readExtras(Map<Long, Departure> some) {
     List<Long> unread = new ArrayList<>();
     List<ItemHead> withExtra = new ArrayList<>();
-    departures.forEach((position, one) -> {
+    some.forEach((position, one) -> {
       if (one.extra == null) {
         unread.add(position);
       }
@@ -402,12 +425,12 @@ public final class ChainTurn {
   }
 
   /// Finds out which of the jobs that end have checkpoints.
-  private void noteCheckpoints() {
-    List<Departure> ended = departures.values().stream().filter(one -> one.ending != null).toList();
+  private void noteCheckpoints(Map<Long, Departure> some) {
+    List<Departure> ended = some.values().stream().filter(one -> one.ending != null).toList();
     Set<String> origins =
         turn.checkpoints().existFor(ended.stream().map(one -> one.origin(memory.key())).toList());
     ended.forEach(one -> one.endsWithCheckpoints = origins.contains(one.origin(memory.key())));
-    departures.keySet().forEach(memory.checkpoints::forget);
+    some.keySet().forEach(memory.checkpoints::forget);
   }
 
   private void cleanUpJobRecords() {

@@ -31,18 +31,22 @@ record ChainWriter(TurnContext turn) {
     return addToLane(ChainRows.lane(ChainRows.OUTGOING, anchor), content, expireAt);
   }
 
-  /// Reports the end of a part to its parent.
-  ///
-  /// @param origin the first id of the part, or empty if it never reached its queue
+  /// Sends the report about the end of a part to its parent.
   void report(ItemChain chain, String origin, ItemChain.Ending ending, String error) {
+    report(
+        requireNonNull(chain.parent(), "parent").queue(),
+        requireNonNull(chain.part(), "part").partition(),
+        reportOf(chain, origin, ending, error).encode());
+  }
+
+  /// @param origin the first id of the part, or empty if it never reached its queue
+  PartReport reportOf(ItemChain chain, String origin, ItemChain.Ending ending, String error) {
     ItemChain.Parent parent = requireNonNull(chain.parent(), "parent");
     ItemChain.Part part = requireNonNull(chain.part(), "part");
     String queue = chain.send() == null ? turn.settings().queue() : chain.send().queue();
     int parts = chain.split() == null ? 0 : chain.split().total();
-    PartReport report =
-        new PartReport(
-            parent.origin(), part.join(), part.number(), origin, ending, error, queue, parts);
-    report(parent.queue(), part.partition(), report.encode());
+    return new PartReport(
+        parent.origin(), part.join(), part.number(), origin, ending, error, queue, parts);
   }
 
   /// Sends a report to the partition of `queue` that has the key `partition`.

@@ -48,6 +48,7 @@ final class DepartureEffects {
   private final Joins joins;
 
   private final HandlerJobs handlers;
+  private final LocalParts local;
 
   /// By their old positions, the failed items whose endings depend on their stored rows.
   private final TreeMap<Long, Ended> unread = new TreeMap<>();
@@ -59,10 +60,11 @@ final class DepartureEffects {
     }
   }
 
-  DepartureEffects(TurnContext turn, ChainReader reader, Joins joins, HandlerJobs handlers) {
+  DepartureEffects(TurnContext turn, Joins joins, HandlerJobs handlers, LocalParts local) {
+    this.local = local;
     this.handlers = handlers;
     this.turn = turn;
-    this.reader = reader;
+    reader = turn.chain().reader();
     this.joins = joins;
     memory = turn.memory();
     writer = new ChainWriter(turn);
@@ -130,6 +132,8 @@ final class DepartureEffects {
     }
     if (departure.ending == null || departure.isLastRow(turn.settings())) {
       joins.finish(hash, turn);
+    } else {
+      memory.chains.recentJoins.forget(hash);
     }
     return Joins.counted(item.chain(), join);
   }
@@ -168,12 +172,14 @@ final class DepartureEffects {
           new JoinRecord(++memory.chains.lastJoin, parts.size(), 0, 0));
     }
     for (int i = 0; i < parts.size(); i++) {
-      send(
-          parts.get(i),
-          origin,
-          departure.extra(),
+      ItemChain.Part part =
           new ItemChain.Part(
-              memory.key().bits(), position, i, request.requireSuccess(), ancestors, laterRuns));
+              memory.key().bits(), position, i, request.requireSuccess(), ancestors, laterRuns);
+      if (local.accepts(parts.get(i))) {
+        local.add(parts.get(i).local(turn.settings().queue(), origin, departure.extra(), part));
+      } else {
+        send(parts.get(i), origin, departure.extra(), part);
+      }
     }
     int step = chain.step() + 1;
     // The list starts again if it is incomplete or too long.
@@ -353,9 +359,17 @@ final class DepartureEffects {
   private void report(
       ItemExtra part, ItemChain chain, String origin, ItemChain.Ending ending, String error) {
     if (part.death().equals(ItemExtra.Death.NONE) || ending.equals(ItemChain.Ending.CANCELLED)) {
-      writer.report(chain, origin, ending, ending.isCompleted() ? "" : error);
+      report(chain, origin, ending, ending.isCompleted() ? "" : error);
     } else {
-      writer.report(chain, origin, ItemChain.Ending.failed(part.death().reason()), part.error());
+      report(chain, origin, ItemChain.Ending.failed(part.death().reason()), part.error());
+    }
+  }
+
+  private void report(ItemChain chain, String origin, ItemChain.Ending ending, String error) {
+    if (local.acceptsReportOf(requireNonNull(chain.part()))) {
+      local.add(writer.reportOf(chain, origin, ending, error));
+    } else {
+      writer.report(chain, origin, ending, error);
     }
   }
 

@@ -27,6 +27,18 @@ public record FollowUp(TransferTarget target, PartitionKey anchor, AddCommand.Ne
   ///
   /// @param job the item that has created this one, with its `queue` and `origin`
   ItemContent outgoing(String queue, String origin, ItemExtra job, ItemChain.@Nullable Part part) {
+    return item.content().with(sent(queue, origin, job, part));
+  }
+
+  /// Returns the item as its queue would add it after a transfer of [#outgoing].
+  AddCommand.NewItem local(String queue, String origin, ItemExtra job, ItemChain.Part part) {
+    ItemExtra extra = sent(queue, origin, job, part);
+    return new AddCommand.NewItem(
+        item.content().with(extra.with(extra.chain().arrived())), item.enqueueAt(), item.unique());
+  }
+
+  private ItemExtra sent(
+      String queue, String origin, ItemExtra job, ItemChain.@Nullable Part part) {
     ItemChain.Send send =
         new ItemChain.Send(
             target.queue(),
@@ -35,10 +47,9 @@ public record FollowUp(TransferTarget target, PartitionKey anchor, AddCommand.Ne
             item.enqueueAt(),
             stored(item.unique()),
             false);
-    ItemContent content = item.content();
-    ItemExtra extra = ItemExtra.decode(content.extra());
+    ItemExtra extra = ItemExtra.decode(item.content().extra());
     ItemChain.Parent parent = ItemChain.Parent.of(queue, origin, job, extra.flow());
-    return content.with(extra.with(ItemChain.sent(parent, part, send)));
+    return extra.with(ItemChain.sent(parent, part, send));
   }
 
   /// Returns the item that the target queue adds for an outgoing row.

@@ -17,6 +17,7 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.stream.Stream;
 
 /// Adds the reports about ended parts to their joins. Owned by the partition loop; lives for one
 /// turn.
@@ -24,10 +25,14 @@ import java.util.Set;
 record PartArrivals(TurnContext turn, Joins joins) {
   /// Stores the reports whose items are still waiting, and drops the others. May block.
   ///
+  /// @param received the reports of accepted batches
+  /// @param local the reports about parts that this turn has ended
   /// @return the items whose last part has ended
-  List<ItemHead> add(List<PartReport> reports) {
+  List<ItemHead> add(List<PartReport> received, List<PartReport> local) {
+    Map<Long, ItemHead> heads = parents(Stream.concat(received.stream(), local.stream()).toList());
+    List<PartReport> reports = new ArrayList<>(received);
+    reports.addAll(sendIfTooLarge(local, heads));
     joins.prefetch(reports.stream().map(joins::hashOf));
-    Map<Long, ItemHead> heads = parents(reports);
     Set<Long> results = storedResults(reports);
     Map<Long, List<PartReport>> byJoin = new LinkedHashMap<>();
     List<ItemHead> complete = new ArrayList<>();
@@ -52,6 +57,29 @@ record PartArrivals(TurnContext turn, Joins joins) {
     }
     byJoin.forEach(new ChainWriter(turn)::results);
     return complete;
+  }
+
+  /// An item must move in the turn that counts its last report. If the turn has no room for that,
+  /// the report is sent like one from another partition, because only a batch can be divided.
+  ///
+  /// @return the other reports
+  private List<PartReport> sendIfTooLarge(List<PartReport> local, Map<Long, ItemHead> parents) {
+    List<PartReport> fitting = new ArrayList<>();
+    Set<Long> movable = new HashSet<>();
+    long room = turn.changes().movableBytes();
+    for (PartReport report : local) {
+      ItemHead parent = parents.get(report.join());
+      if (parent != null && parent.sizeBytes() <= room && movable.add(parent.position())) {
+        room -= parent.sizeBytes();
+      }
+      if (parent == null || movable.contains(parent.position())) {
+        fitting.add(report);
+      } else {
+        new ChainWriter(turn)
+            .report(turn.settings().queue(), turn.memory().key().bits(), report.encode());
+      }
+    }
+    return fitting;
   }
 
   /// Returns the rows at which the items of `reports` began to wait, by position.

@@ -14,7 +14,7 @@ public final class RecentJoins {
   /// Beyond this number, each map forgets its oldest entry.
   private static final int JOINS_MAX = 1_000;
 
-  /// The rows as they are after the current turn, by [JoinRecord#hash]. Only [Joins] changes them.
+  /// The rows as they are after the current turn, by [JoinRecord#hash].
   private final SequencedMap<KeyHash, KeyEntry> rows = new LinkedHashMap<>();
 
   /// The joins of the jobs that were leased after all their parts had ended, by the job's position.

@@ -120,7 +120,7 @@ public record IncomingTransfers(TurnContext turn, IncomingItems incoming, Transf
 
   private BatchDecision add(TransferCommand.Accept command) {
     List<Transfer> transfers = command.transfers();
-    turn.cancels().parts().arriving(transfers);
+    turn.cancels().parts().arriving(transfers.stream().map(transfer -> transfer.item().content()));
     incoming.prepare(transfers.stream().map(transfer -> transfer.item().content()));
     RedriveArrivals redriven = new RedriveArrivals(turn, incoming, targets);
     redriven.prefetch(

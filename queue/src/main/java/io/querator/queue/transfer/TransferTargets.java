@@ -47,6 +47,12 @@ public interface TransferTargets extends CancelTargets {
     return 0;
   }
 
+  /// Whether an item for `target` that has no tenant or group goes to `partition`, and its queue
+  /// accepts it now. False if that is not known. Must not block.
+  default boolean leadsTo(TransferTarget target, PartitionKey anchor, PartitionKey partition) {
+    return false;
+  }
+
   /// Whether a queue is paused for producers, as far as this node knows. Must not block.
   default boolean isPaused(String queue) {
     return false;

@@ -120,7 +120,7 @@ public final class TurnContext {
     this.settings = settings;
     this.totals = totals;
     this.now = now;
-    chain = new ChainTurn(store, this);
+    chain = new ChainTurn(store, this, context.transfers());
     cancels = new CancelTurn(store, this, context.transfers());
     attempts = new Attempts(this, context.random());
   }

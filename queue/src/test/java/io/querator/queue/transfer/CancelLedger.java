@@ -31,6 +31,9 @@ final class CancelLedger {
   private final Set<String> died = new HashSet<>();
   private final Set<String> completedTooLate = new HashSet<>();
 
+  /// The follow-ups and parts for which any row has been stored.
+  private final Set<String> added = new HashSet<>();
+
   /// The parts that a redrive has turned into independent jobs.
   private final Set<String> detached = new HashSet<>();
 
@@ -105,7 +108,8 @@ final class CancelLedger {
         forbid(job, "was copied");
       }
     } else if (origin != null && !queue.equals(CancelHistory.DEAD)) {
-      if (send != null && !send.copy()) {
+      // A part that stays in its parent's partition has no outgoing row.
+      if ((send == null || !send.copy()) && added.add(job)) {
         forbid(origin.by(), origin.partOf().isEmpty() ? "added follow-ups" : "added parts");
       } else if (row.head().isItem() && died.contains(job) && !origin.required()) {
         detached.add(job);

@@ -7,6 +7,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.querator.queue.AddCommand;
 import io.querator.queue.Command;
 import io.querator.queue.ItemId;
+import io.querator.queue.JobCommand;
 import io.querator.queue.LeaseCommand;
 import io.querator.queue.LeasedItem;
 import io.querator.queue.LoopHarness;
@@ -14,6 +15,7 @@ import io.querator.queue.ManualClock;
 import io.querator.queue.Outcome;
 import io.querator.queue.QueueSettings;
 import io.querator.queue.RemovalCommand;
+import io.querator.queue.chain.ChainReader;
 import io.querator.queue.chain.Completion;
 import io.querator.queue.chain.FollowUp;
 import io.querator.queue.chain.SplitRequest;
@@ -38,9 +40,11 @@ import io.querator.storage.item.RowState;
 import io.querator.storage.item.StoredItem;
 import io.querator.storage.item.Subqueue;
 import io.querator.storage.state.ChainSummary;
+import io.querator.storage.state.JoinRecord;
 import io.querator.storage.state.KeyEntry;
 import io.querator.storage.state.KeyKind;
 import io.querator.storage.state.LocationRecord;
+import io.querator.storage.state.PartReport;
 import io.querator.storage.state.StateChanges;
 import io.querator.storage.state.StateEntry;
 import io.querator.storage.state.StateKey;
@@ -51,6 +55,7 @@ import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.SplittableRandom;
 import java.util.function.Predicate;
@@ -114,6 +119,7 @@ final class ChainHistory {
 
   private int names;
   private boolean damages;
+  private JoinDefect joinDefect = JoinDefect.NONE;
 
   ChainHistory(long seed, Defect defect) {
     this.defect = defect;
@@ -148,7 +154,8 @@ final class ChainHistory {
   }
 
   private CommitResult commit(Batch batch) {
-    CommitResult result = cluster.truth.commit(List.of(withDefect(batch))).getFirst();
+    CommitResult result =
+        cluster.truth.commit(List.of(joinDefect.plant(withDefect(batch)))).getFirst();
     if (result instanceof CommitResult.Committed) {
       ledger.committed(cluster.queueOf(batch.partition().key()), batch);
       long[] kept =
@@ -233,8 +240,15 @@ final class ChainHistory {
     return this;
   }
 
+  ChainHistory with(JoinDefect planted) {
+    joinDefect = planted;
+    return this;
+  }
+
   void run(int steps) {
+    int upgradedAt = random.nextBoolean() ? 0 : random.nextInt(steps);
     for (int step = 0; step < steps; step++) {
+      network.allNodesAreNew = step >= upgradedAt;
       act();
       if (damages && random.nextInt(15) == 0) {
         damageSummary(pick(cluster.partitions(KEEPING, PLAIN, TOPIC)));
@@ -259,7 +273,8 @@ final class ChainHistory {
       case 20, 21 -> network.deliverLateCopy();
       case 22, 23, 24 -> clock.advance(Duration.ofMillis(random.nextInt(2_500)));
       case 25 -> cluster.replaceOwner(pick(all()));
-      case 26, 27 -> checkLocations(pick(cluster.partitions(KEEPING)));
+      case 26 -> failPart(partition);
+      case 27 -> checkLocations(pick(cluster.partitions(KEEPING)));
       default -> changeSomethingRare(partition);
     }
   }
@@ -331,6 +346,21 @@ final class ChainHistory {
     }
   }
 
+  /// Fails a part as if its queue had been deleted. The part may have reported, or may do so later.
+  private void failPart(SimulatedPartition partition) {
+    for (StoredItem row : partition.rows()) {
+      ItemChain.Split split = row.extra().chain().split();
+      if (split != null && split.join() == row.position() && split.total() > 0) {
+        int part = random.nextInt(split.total());
+        ItemChain.Ending ending = ItemChain.Ending.failed("no_queue");
+        PartReport report =
+            new PartReport(row.extra().origin(), split.join(), part, "", ending, "", "", 0);
+        partition.anyOwner(random).call(new JobCommand.FailParts(List.of(report)));
+        return;
+      }
+    }
+  }
+
   // What workers do
 
   private AddCommand.NewItem newItem(String group) {
@@ -369,9 +399,23 @@ final class ChainHistory {
       held.add(new Held(partition, item));
       ItemChain.Split split = item.extra().chain().split();
       if (split != null) {
-        ledger.continued(
-            split, partition.chains().parts(item.extra(), 0, 1_000).orElseThrow(), clock.micros());
+        List<PartReport> parts = partition.chains().parts(item.extra(), 0, 1_000).orElseThrow();
+        ledger.continued(split, parts, clock.micros());
+        checkLeasedJoin(partition, item, parts);
       }
+    }
+  }
+
+  private void checkLeasedJoin(
+      SimulatedPartition partition, LeasedItem item, List<PartReport> parts) {
+    if (partition.anyOwner(random).call(new JobCommand.LeasedJoin(item.id()))
+            instanceof Outcome.Done<Optional<JoinRecord>>(var join)
+        && join.isPresent()) {
+      ledger.joinsRemembered++;
+      assertThat(partition.chains().endedParts(join.get(), 0, 1_000, _ -> {}).orElseThrow())
+          .as("the results of a join that its owner remembers")
+          .map(ChainReader.EndedPart::report)
+          .isEqualTo(parts);
     }
   }
 

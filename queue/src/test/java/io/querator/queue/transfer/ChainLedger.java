@@ -50,6 +50,7 @@ final class ChainLedger {
   private final Set<String> sentToDeletedQueue = new HashSet<>();
   private final List<String> problems = new ArrayList<>();
   int joinsContinued;
+  int joinsRemembered;
 
   static String payload(ItemContent content) {
     return new String(content.payload(), UTF_8);
@@ -134,7 +135,7 @@ final class ChainLedger {
   /// Checks that a result comes from a call that may have completed `item`.
   void checkResult(String item, String result) {
     Call call = requireNonNull(calls.get(result), result);
-    assertThat(call.item()).isEqualTo(item);
+    assertThat(call.item()).as("the part that has a result").isEqualTo(item);
     assertThat(call.effect()).isNotEqualTo(Effect.NO);
   }
 

@@ -45,7 +45,8 @@ final class ChainModelTest {
     assertThat(
             LongStream.range(0, 100)
                 .mapToObj(seed -> run(seed, ChainHistory.Defect.NONE))
-                .anyMatch(ledger -> ledger.joinsContinued > 5 && ledger.copies() > 5))
+                .anyMatch(ledger ->
+                    ledger.joinsContinued > 5 && ledger.joinsRemembered > 3 && ledger.copies() > 5))
         .isTrue();
   }
 
@@ -61,6 +62,21 @@ final class ChainModelTest {
   @Tag("long")
   void findsAPlantedDefect(ChainHistory.Defect defect, String message) {
     assertThatThrownBy(() -> LongStream.range(0, 2_000).forEach(seed -> run(seed, defect)))
+        .hasMessageFindingMatch(message);
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "RESULTS_SWAPPED,the part that has a result",
+    "LOCAL_PARTS_LOST,(arrivals and deaths|rows at rest)",
+    "COUNTS_NOT_STORED,(the counts match the parts|rows at rest|keys at rest)"
+  })
+  @Tag("long")
+  void findsADefectInAJoin(JoinDefect defect, String message) {
+    assertThatThrownBy(() ->
+            LongStream.range(0, 2_000)
+                .forEach(seed ->
+                    new ChainHistory(seed, ChainHistory.Defect.NONE).with(defect).run(STEPS)))
         .hasMessageFindingMatch(message);
   }
 

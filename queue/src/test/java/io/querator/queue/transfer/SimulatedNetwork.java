@@ -41,6 +41,7 @@ final class SimulatedNetwork implements TransferTargets, LegacyTransfers, RunTar
 
   boolean reliable;
   boolean startsBatches;
+  boolean allNodesAreNew = true;
 
   /// Whether a target may not have heard of its senders yet.
   boolean sendersAreNew = true;
@@ -126,6 +127,11 @@ final class SimulatedNetwork implements TransferTargets, LegacyTransfers, RunTar
   }
 
   @Override
+  public boolean allNodesAreNew() {
+    return allNodesAreNew;
+  }
+
+  @Override
   public boolean exists(TransferSender sender) {
     return reliable || !sendersAreNew || random.nextInt(20) > 0;
   }
@@ -153,6 +159,16 @@ final class SimulatedNetwork implements TransferTargets, LegacyTransfers, RunTar
   @Override
   public int partitionForCopies(String name, PartitionKey anchor) {
     return paused.contains(name) ? -1 : random.nextInt(3);
+  }
+
+  @Override
+  public boolean leadsTo(TransferTarget target, PartitionKey anchor, PartitionKey partition) {
+    SimulatedQueue queue = queues.get(target.queue());
+    return queue != null
+        && !paused.contains(target.queue())
+        && queue.partitions().getFirst().key.equals(anchor)
+        && target.partition() < queue.active()
+        && queue.partitions().get(target.partition()).key.equals(partition);
   }
 
   @Override

@@ -7,6 +7,7 @@ import io.querator.queue.TransferCommand;
 import io.querator.queue.cancel.CancelTargets;
 import io.querator.queue.transfer.Transfer;
 import io.querator.queue.transfer.TransferItem;
+import io.querator.queue.transfer.TransferTarget;
 import io.querator.queue.transfer.TransferTargets;
 import io.querator.queue.transfer.legacy.LegacyTransfers;
 import io.querator.service.AdmissionRules;
@@ -103,6 +104,17 @@ public final class TransferCalls implements TransferTargets {
       return -1;
     }
     return admission.accepts(queue, Source.SUBSCRIPTION, 1) ? queue.partitionForFollowUps() : -1;
+  }
+
+  @Override
+  public boolean leadsTo(TransferTarget target, PartitionKey anchor, PartitionKey partition) {
+    ServedQueue queue = directory.find(target.queue());
+    return queue != null
+        && queue.anchor().equals(anchor)
+        && target.partition() < queue.record().definition().partitions()
+        && queue.partition(target.partition()) instanceof PartitionSlot slot
+        && slot.key().equals(partition)
+        && admission.accepts(queue, Source.OUTGOING, 0);
   }
 
   @Override
