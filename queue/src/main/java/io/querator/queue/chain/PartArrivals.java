@@ -17,12 +17,16 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.stream.Gatherers;
 import java.util.stream.Stream;
 
 /// Adds the reports about ended parts to their joins. Owned by the partition loop; lives for one
 /// turn.
 
 record PartArrivals(TurnContext turn, Joins joins) {
+  /// Bounds the heads that one query returns, because a block can have a row for each part.
+  private static final int PAGE_BLOCKS = 64;
+
   /// Stores the reports whose items are still waiting, and drops the others. May block.
   ///
   /// @param received the reports of accepted batches
@@ -100,26 +104,32 @@ record PartArrivals(TurnContext turn, Joins joins) {
     return heads;
   }
 
-  /// Returns the stored results that these reports might repeat, each as [ChainRows#partResult] of
+  /// Returns the stored results that these reports would repeat, each as [ChainRows#partResult] of
   /// its own part. A part is reported twice if [io.querator.queue.JobCommand.FailParts] crosses its
   /// own report. One of the two reports is then a failure without an origin, so a join without
   /// failures needs no read.
   private Set<Long> storedResults(List<PartReport> reports) {
+    Set<Long> suspects = new HashSet<>();
     Set<DueRange> blocks = new LinkedHashSet<>();
     for (PartReport report : reports) {
       JoinRecord join = joins.get(joins.hashOf(report));
       if (join != null && join.ended() > 0 && (join.failed() > 0 || report.origin().isEmpty())) {
+        suspects.add(ChainRows.partResult(join.number(), report.part()));
         long first = ChainRows.partResult(join.number(), PartResults.blockOf(report.part()));
         blocks.add(
             new DueRange(new Due(first, Long.MIN_VALUE), first + PartResults.BLOCK_PARTS - 1));
       }
     }
     Set<Long> stored = new HashSet<>();
-    for (List<ItemHead> block : turn.rows().firsts(List.copyOf(blocks), PartResults.BLOCK_PARTS)) {
-      for (ItemHead row : block) {
-        PartResults.parts(row)
-            .forEach(part -> stored.add(ChainRows.partResult(ChainRows.joinOf(row), part)));
-      }
+    for (List<DueRange> page :
+        blocks.stream().gather(Gatherers.windowFixed(PAGE_BLOCKS)).toList()) {
+      turn.rows().firsts(page, PartResults.BLOCK_PARTS).stream()
+          .flatMap(List::stream)
+          .flatMap(row ->
+              PartResults.parts(row)
+                  .mapToObj(part -> ChainRows.partResult(ChainRows.joinOf(row), part)))
+          .filter(suspects::contains)
+          .forEach(stored::add);
     }
     return stored;
   }
