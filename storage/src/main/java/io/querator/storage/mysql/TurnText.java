@@ -15,6 +15,7 @@ import io.querator.storage.state.StateChanges;
 import io.querator.storage.state.StateEntry;
 import io.querator.storage.state.StateKey;
 import io.querator.storage.state.StoredLease;
+import java.io.ByteArrayOutputStream;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.HashSet;
@@ -35,7 +36,9 @@ import org.jspecify.annotations.Nullable;
 ///   that failed halfway;
 /// - the caller rolls back after every error;
 /// - rows are selected by lists of primary keys, followed by `ORDER BY … LIMIT`. Without that
-///   clause, a long list makes the server scan the whole table, regardless of index hints.
+///   clause, a long list makes the server scan the whole table, regardless of index hints;
+/// - each range of [Runs] has its own statement and `LIMIT`. Otherwise the server would look for
+///   the end of the range, and step over all deleted rows that follow it.
 final class TurnText {
   /// A move that adds no more than this to an item leaves its stored size unchanged.
   private static final int SHORT_NOTE_CHARACTERS = 256;
@@ -126,14 +129,15 @@ final class TurnText {
   }
 
   private void addItems() {
-    if (batch.items().isEmpty()) {
-      return;
+    Runs<StoredItem> rows = Runs.ofItems(batch.items());
+    rows.runs().forEach(this::addRun);
+    if (!rows.others().isEmpty()) {
+      statement("INSERT INTO ");
+      text.add(items).add(" (" + COLUMNS + ") VALUES ");
+      rows.others().forEach(this::addItem);
+      text.endList("");
+      end();
     }
-    statement("INSERT INTO ");
-    text.add(items).add(" (" + COLUMNS + ") VALUES ");
-    batch.items().forEach(this::addItem);
-    text.endList("");
-    end();
     List<StoredItem> waiting =
         batch.items().stream().filter(item -> !Position.isReady(item.position())).toList();
     if (!waiting.isEmpty()) {
@@ -149,13 +153,40 @@ final class TurnText {
   }
 
   private void addItem(StoredItem item) {
+    text.add("(").list(item.position());
+    addColumnsBeforePayload(item);
+    text.bytes(item.content().payload()).add(",").nullableBytes(item.content().extra());
+    text.add(",").add(item.content().sizeBytes()).add("),");
+  }
+
+  /// Sends the shared columns once, and the payloads as one string that the server cuts up.
+  private void addRun(List<StoredItem> run) {
+    ByteArrayOutputStream payloads = new ByteArrayOutputStream();
+    JsonText slices = new JsonText().begin();
+    for (StoredItem item : run) {
+      slices.begin().add(payloads.size() + 1).add(item.content().payload().length).end();
+      payloads.writeBytes(item.content().payload());
+    }
+    StoredItem first = run.getFirst();
+    statement("INSERT INTO ");
+    text.add(items).add(" (" + COLUMNS + ") SELECT CAST(j.n AS SIGNED) - 1 + ");
+    text.list(first.position());
+    addColumnsBeforePayload(first);
+    text.add("SUBSTRING(").bytes(payloads.toByteArray()).add(", j.start, j.size) AS payload,");
+    text.nullableBytes(first.content().extra());
+    text.add(", j.size + ").add(first.content().sizeBytes() - first.content().payload().length);
+    text.add(" FROM JSON_TABLE(").text(slices.end().toString());
+    text.add(", '$[*]' COLUMNS (n FOR ORDINALITY, start INT PATH '$[0]', size INT PATH '$[1]')) j");
+    end();
+  }
+
+  private void addColumnsBeforePayload(StoredItem item) {
     ItemHead head = item.head();
-    text.add("(").list(head.position()).list(head.placedAt()).list(head.createdAt());
+    text.list(head.placedAt()).list(head.createdAt());
     text.list(head.expireAt()).list(due(head.dueAt())).list(head.attempts());
     text.list(head.maxAttempts()).text(head.sourceId()).add(",").text(item.content().kind());
     text.add(",").text(item.content().reference()).add(",").text(item.content().encoding());
-    text.add(",").bytes(item.content().payload()).add(",").nullableBytes(item.content().extra());
-    text.add(",").add(item.content().sizeBytes()).add("),");
+    text.add(",");
   }
 
   private static @Nullable Long due(long dueAt) {
@@ -218,7 +249,7 @@ final class TurnText {
       statement("INSERT INTO ");
       text.add(tables.due()).add(" (partition_key, due_at, position) SELECT ").add(partition);
       text.add(", due_at, position FROM ").add(items).add(" WHERE position IN ").in(waiting);
-      addLimit(waiting);
+      addLimit(waiting.length);
       end();
     }
   }
@@ -236,20 +267,33 @@ final class TurnText {
     if (waiting.length > 0) {
       statement("DELETE d FROM (SELECT due_at, position FROM ");
       text.add(items).add(" WHERE position IN ").in(waiting);
-      addLimit(waiting);
+      addLimit(waiting.length);
       text.add(") q STRAIGHT_JOIN ").add(tables.due()).add(" d ON d.partition_key = ");
       text.add(partition).add(" AND d.due_at = q.due_at AND d.position = q.position");
       end();
     }
-    removals.add(statements);
-    statement("DELETE FROM ");
-    text.add(items).add(" WHERE position IN ").in(positions);
-    addLimit(positions);
-    end();
+    Runs<Long> rows = Runs.ofPositions(positions);
+    for (List<Long> run : rows.runs()) {
+      removal().add("BETWEEN ").add(run.getFirst()).add(" AND ").add(run.getLast());
+      addLimit(run.size());
+      end();
+    }
+    if (!rows.others().isEmpty()) {
+      removal().add("IN ").in(rows.others().stream().mapToLong(Long::longValue).toArray());
+      addLimit(rows.others().size());
+      end();
+    }
   }
 
-  private void addLimit(long[] positions) {
-    text.add(" ORDER BY position LIMIT ").add(positions.length);
+  /// Begins a statement that deletes rows by their positions.
+  private SqlText removal() {
+    removals.add(statements);
+    statement("DELETE FROM ");
+    return text.add(items).add(" WHERE position ");
+  }
+
+  private void addLimit(int rows) {
+    text.add(" ORDER BY position LIMIT ").add(rows);
   }
 
   private void addLeases() {

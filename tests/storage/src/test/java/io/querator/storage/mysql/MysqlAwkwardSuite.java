@@ -185,6 +185,8 @@ abstract class MysqlAwkwardSuite extends AwkwardServerContract {
     calls.put("a move", () -> write(batch(opened).moves(move)));
     calls.put(
         "a removal", () -> write(batch(opened).removed(some[0], delayed(opened, 4).position())));
+    long[] run = Samples.positions(opened, 200, 200 + Runs.LENGTH_MIN);
+    calls.put("the removal of a run", () -> write(batch(opened).removed(run)));
     calls.put("a key's removal", () -> write(batch(opened).removedKeys(key(9).hash())));
     calls.put(
         "a change of state",

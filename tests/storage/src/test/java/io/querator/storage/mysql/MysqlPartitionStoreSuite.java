@@ -2,6 +2,7 @@ package io.querator.storage.mysql;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.querator.storage.CommitResult;
 import io.querator.storage.Epoch;
 import io.querator.storage.OpenResult.Opened;
 import io.querator.storage.PartitionKey;
@@ -12,19 +13,26 @@ import io.querator.storage.TestMysql;
 import io.querator.storage.TestMysql.Kind;
 import io.querator.storage.item.Due;
 import io.querator.storage.item.DueRange;
+import io.querator.storage.item.ItemContent;
+import io.querator.storage.item.ItemHead;
 import io.querator.storage.item.PageLimit;
+import io.querator.storage.item.Position;
 import io.querator.storage.item.StoredItem;
 import io.querator.storage.item.Subqueue;
 import io.querator.storage.state.KeyEntry;
 import io.querator.storage.state.KeyHash;
+import java.nio.charset.StandardCharsets;
 import java.sql.Connection;
 import java.sql.PreparedStatement;
 import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.sql.Statement;
+import java.util.Arrays;
+import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.OptionalLong;
 import java.util.Random;
 import java.util.Set;
 import java.util.stream.IntStream;
@@ -105,6 +113,70 @@ abstract class MysqlPartitionStoreSuite extends PartitionStoreContract {
       assertThat(rowsRead(connection) - before).as("rows read").isLessThan(300);
       assertThat(found).containsOnlyKeys(there, kept);
     }
+  }
+
+  /// Each long stretch of rows differs from the previous one in a single column.
+  @Test
+  void writesAndRemovesRunsOfRowsLikeSingleRows() {
+    PartitionKey key = new PartitionKey(36);
+    store.create(key);
+    Opened opened = (Opened) store.open(Map.of(key, Epoch.NONE), Samples.claim(1)).getFirst();
+    int stretch = Runs.LENGTH_MIN + 1;
+    List<StoredItem> rows =
+        IntStream.range(0, 12 * stretch).mapToObj(i -> rowOfRun(opened, i, i / stretch)).toList();
+    long[] positions = Arrays.stream(Samples.positions(rows)).sorted().toArray();
+    Comparator<StoredItem> byPosition = Comparator.comparingLong(StoredItem::position);
+    assertThat(Runs.ofItems(rows).runs()).hasSize(12);
+
+    store.commit(List.of(Samples.batch(opened).items(rows).build()));
+
+    assertThat(store.items(opened, positions))
+        .usingRecursiveFieldByFieldElementComparator()
+        .containsExactlyElementsOf(rows.stream().sorted(byPosition).toList());
+    assertThat(store.heads(opened, positions))
+        .containsExactlyElementsOf(rows.stream().sorted(byPosition).map(StoredItem::head).toList());
+
+    long[] staying = {positions[stretch + 5], positions[3 * stretch], positions[3 * stretch + 3]};
+    long[] removed =
+        Arrays.stream(positions).filter(p -> Arrays.binarySearch(staying, p) < 0).toArray();
+    List<CommitResult> results =
+        store.commit(List.of(Samples.batch(opened).removed(removed).build()));
+
+    assertThat(results)
+        .containsExactly(
+            new CommitResult.Committed(opened.epoch(), OptionalLong.of(removed.length)));
+    assertThat(Samples.positions(store.items(opened, positions))).containsExactly(staying);
+    assertThat(store.due(opened, Due.FIRST, Samples.NOW, 10)).isEmpty();
+  }
+
+  /// The payloads have all byte values, and some are empty.
+  private static StoredItem rowOfRun(Opened opened, int number, int stretch) {
+    byte[] payload = new byte[number % 7 * 50];
+    new Random(number).nextBytes(payload);
+    ItemContent content =
+        new ItemContent(
+            stretch < 1 ? "" : "k'ü?",
+            stretch < 2 ? "" : "\\😀",
+            stretch < 3 ? "" : "json",
+            payload);
+    if (stretch >= 4) {
+      byte[] extra = "{\"error\":\"ü\"}".getBytes(StandardCharsets.UTF_8);
+      content =
+          new ItemContent(content.kind(), content.reference(), content.encoding(), payload, extra);
+    }
+    ItemHead head =
+        new ItemHead(
+            stretch < 11
+                ? Position.ready(opened.epoch(), number + 1)
+                : Position.notReady(opened.epoch(), number + 1),
+            Samples.NOW + (stretch < 5 ? 0 : 1),
+            Samples.NOW + (stretch < 6 ? 2 : 3),
+            Samples.NOW + (stretch < 7 ? 4 : 5),
+            stretch < 11 ? ItemHead.READY : Samples.NOW,
+            stretch < 8 ? 0 : 1,
+            stretch < 9 ? 2 : 3,
+            stretch < 10 ? "" : "source");
+    return new StoredItem(head.sizedFor(content), content);
   }
 
   @Test
