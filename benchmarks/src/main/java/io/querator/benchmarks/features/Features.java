@@ -119,8 +119,7 @@ public final class Features {
         for (Cell cell : cells) {
           Usage usage = measure(subject, cell);
           usages.merge(cell, usage, Usage::plus);
-          progress.accept(
-              "%s, %s: %,.0f items/s".formatted(build.name(), cell, usage.itemsPerSecond()));
+          progress.accept("%s, %s: %s".formatted(build.name(), cell, usage.text()));
         }
       }
       return new Results(

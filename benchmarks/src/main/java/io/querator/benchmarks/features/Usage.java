@@ -1,5 +1,7 @@
 package io.querator.benchmarks.features;
 
+import io.querator.benchmarks.harness.Numbers;
+
 /// What some items have cost.
 ///
 /// @param nanos the time from the first produce to the last arrival
@@ -23,6 +25,12 @@ record Usage(long items, long nanos, long nodeNanos, long databaseNanos, long ro
         nodeNanos + other.nodeNanos,
         databaseNanos + other.databaseNanos,
         rows + other.rows);
+  }
+
+  String text() {
+    return Numbers.format(
+        "%,.0f items/s, %,.0f µs in the node and %,.0f in the database",
+        itemsPerSecond(), nodeMicrosPerItem(), databaseMicrosPerItem());
   }
 
   double itemsPerSecond() {
