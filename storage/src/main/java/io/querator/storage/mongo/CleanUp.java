@@ -4,14 +4,11 @@ import com.mongodb.MongoException;
 import com.mongodb.client.model.Filters;
 import io.querator.storage.mongo.connection.History;
 import io.querator.storage.state.KeyEntry;
-import io.querator.storage.state.StateKey;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
-import java.util.HashMap;
 import java.util.List;
-import java.util.Map;
 import java.util.PriorityQueue;
 import java.util.concurrent.FutureTask;
 import java.util.function.Supplier;
@@ -35,11 +32,8 @@ final class CleanUp {
   /// Commits wait while more than this many positions are pending deletion.
   static final int WAITING_MAX = 1_000_000;
 
-  /// Positions in one request.
+  /// Ids in one request.
   private static final int DELETED_AT_ONCE = 10_000;
-
-  /// Ranges of ids in one request.
-  private static final int RANGES_AT_ONCE = 200;
 
   private static final Duration PAUSE_AFTER_FAILURE = Duration.ofSeconds(1);
   private static final Duration SWEEP_INTERVAL = Duration.ofMinutes(1);
@@ -332,28 +326,17 @@ final class CleanUp {
         keys.add(keysOf(removal));
       }
     }
-    if (!ids.isEmpty()) {
-      documents.delete(Filters.in("_id", ids));
-    }
+    ids.addAll(StateDocuments.outdated(documents, next));
+    ids.stream()
+        .gather(Gatherers.windowFixed(DELETED_AT_ONCE))
+        .forEach(some -> documents.delete(Filters.in("_id", some)));
     if (!keys.isEmpty()) {
       documents.delete(Filters.or(keys));
     }
-    deleteState(next);
     if (positions > 0 && parts) {
       new Sweep(documents, bounds.get()).parts();
     }
     done(next.size(), positions);
-  }
-
-  private void deleteState(List<Removal> removals) {
-    // A record that several turns changed needs only one range, which the last of them defines.
-    Map<StateKey, Bson> ranges = new HashMap<>();
-    for (Removal removal : removals) {
-      removal.state().forEach(key -> ranges.put(key, Ids.stateBefore(key, removal.turn())));
-    }
-    ranges.values().stream()
-        .gather(Gatherers.windowFixed(RANGES_AT_ONCE))
-        .forEach(some -> documents.delete(Filters.or(some)));
   }
 
   /// How much of a payload goes into one document.

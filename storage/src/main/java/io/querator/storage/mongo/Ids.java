@@ -4,9 +4,12 @@ import com.mongodb.client.model.Filters;
 import io.querator.storage.PartitionKey;
 import io.querator.storage.state.StateKey;
 import io.querator.storage.state.StateKind;
+import java.util.Collection;
 import java.util.HexFormat;
 import java.util.List;
+import java.util.regex.Pattern;
 import org.bson.BsonBinary;
+import org.bson.BsonRegularExpression;
 import org.bson.conversions.Bson;
 import org.jspecify.annotations.Nullable;
 
@@ -15,6 +18,7 @@ import org.jspecify.annotations.Nullable;
 final class Ids {
   private static final String ITEMS = "q_";
   private static final int DIGITS = 19;
+  private static final Pattern NOT_ALPHANUMERIC = Pattern.compile("[^A-Za-z0-9]");
 
   private Ids() {}
 
@@ -103,7 +107,7 @@ final class Ids {
   /// The version of a state record that one turn wrote. A space follows the name, because it sorts
   /// before every character of a name. So the ids are in the order of the names, and then turns.
   static String state(StateKey key, long turn, long epoch) {
-    return statePrefix(key.kind()) + key.name() + " " + digits(turn) + "." + epoch;
+    return versionPrefix(key) + digits(turn) + "." + epoch;
   }
 
   /// A text that is above all ids of the record `name`, and below those of all later records.
@@ -111,10 +115,31 @@ final class Ids {
     return statePrefix(kind) + name + " ~";
   }
 
-  /// The versions of a state record that turns before `turn` wrote.
-  static Bson stateBefore(StateKey key, long turn) {
-    String versions = statePrefix(key.kind()) + key.name() + " ";
-    return between(versions, versions + digits(turn));
+  /// Matches all versions of these state records. The server turns a list of prefixes into one scan
+  /// of the index, whereas it would plan a query for each range of an `$or`.
+  static Bson stateVersions(Collection<StateKey> keys) {
+    return Filters.in("_id", keys.stream().map(key -> startingWith(versionPrefix(key))).toList());
+  }
+
+  /// Each character that is not a letter or a digit is escaped, because the server does not use an
+  /// index for a pattern that has both `\Q` and `|`.
+  private static BsonRegularExpression startingWith(String prefix) {
+    return new BsonRegularExpression("^" + NOT_ALPHANUMERIC.matcher(prefix).replaceAll("\\\\$0"));
+  }
+
+  /// The start of the ids of a state record's versions.
+  static String versionPrefix(StateKey key) {
+    return statePrefix(key.kind()) + key.name() + " ";
+  }
+
+  /// The [#versionPrefix] of the version `id`.
+  static String versionPrefix(String id) {
+    return id.substring(0, id.indexOf(' ') + 1);
+  }
+
+  /// Whether a turn before `turn` wrote the version `id` of a state record.
+  static boolean isVersionBefore(String id, long turn) {
+    return id.compareTo(versionPrefix(id) + digits(turn)) < 0;
   }
 
   /// The two ranges of the state records that have no [CheckpointStamps].

@@ -1,23 +1,27 @@
 package io.querator.storage.mongo;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
+import static java.util.Objects.requireNonNull;
 
 import com.mongodb.client.model.Filters;
+import com.mongodb.client.model.Projections;
 import com.mongodb.client.model.Sorts;
 import io.querator.storage.state.StateEntry;
 import io.querator.storage.state.StateKey;
 import io.querator.storage.state.StateKind;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
+import java.util.stream.Gatherers;
 import org.bson.BsonBinary;
 import org.bson.BsonDocument;
 import org.bson.BsonInt32;
 import org.bson.BsonInt64;
 import org.bson.BsonString;
 import org.bson.BsonValue;
-import org.bson.conversions.Bson;
 
 /// The records of the `state` table as documents.
 ///
@@ -27,6 +31,8 @@ import org.bson.conversions.Bson;
 final class StateDocuments {
   /// How often a key is read while it is [Lookup#unsure].
   static final int READS_MAX = 4;
+
+  private static final int KEYS_AT_ONCE = 1_000;
 
   /// @param unsure the keys that have only a version which is newer than the view. Another store,
   ///   whose [CleanUp] does not know of this read, may have replaced the record in the meantime
@@ -84,11 +90,9 @@ final class StateDocuments {
 
   static Lookup lookUp(View view, Set<StateKey> keys) {
     Lookup lookup = new Lookup(new ArrayList<>(), new HashSet<>());
-    Bson versions =
-        Filters.or(keys.stream().map(key -> Ids.stateBefore(key, Long.MAX_VALUE)).toList());
     view.documents()
         .read(
-            Query.of(versions),
+            Query.of(Ids.stateVersions(keys)),
             document -> {
               StateKey key = key(document);
               long epoch = document.getInt64("epoch").getValue();
@@ -102,6 +106,26 @@ final class StateDocuments {
             });
     lookup.found().forEach(entry -> lookup.unsure().remove(entry.key()));
     return lookup;
+  }
+
+  /// Returns the ids of the versions that these removals replace or delete.
+  ///
+  /// @param removals in the order of their turns
+  static List<String> outdated(Documents documents, List<Removal> removals) {
+    Set<StateKey> keys = new HashSet<>();
+    Map<String, Long> lastChanges = new HashMap<>();
+    for (Removal removal : removals) {
+      keys.addAll(removal.state());
+      removal.state().forEach(key -> lastChanges.put(Ids.versionPrefix(key), removal.turn()));
+    }
+    return keys.stream()
+        .gather(Gatherers.windowFixed(KEYS_AT_ONCE))
+        .map(some -> Query.of(Ids.stateVersions(some)).fields(Projections.include("_id")))
+        .flatMap(query -> documents.list(query).stream())
+        .map(version -> version.getString("_id").getValue())
+        .filter(
+            id -> Ids.isVersionBefore(id, requireNonNull(lastChanges.get(Ids.versionPrefix(id)))))
+        .toList();
   }
 
   /// A value of another type is returned as a description, which no kind of record accepts.

@@ -98,6 +98,21 @@ abstract class StateContract extends ContractPart {
   }
 
   @Test
+  void takesNoCharacterOfANameForAPattern() {
+    Opened opened = opened();
+    List<StateEntry> entries =
+        Stream.of("a.c", "abc", "a|b", "a", "a*", "[a]", "(", "\\E", "\\|", "^a$", "a%", "a_c")
+            .map(name -> state(name, name))
+            .toList();
+    committed(batch(opened).state(new StateChanges(entries, List.of())));
+    committed(batch(opened).state(new StateChanges(entries, List.of())));
+
+    for (StateEntry entry : entries) {
+      assertThat(store().state(opened, Set.of(entry.key()))).containsExactly(entry);
+    }
+  }
+
+  @Test
   void readsPagesInTheOrderOfTheNames() {
     Opened opened = opened();
     List<StateEntry> entries =
