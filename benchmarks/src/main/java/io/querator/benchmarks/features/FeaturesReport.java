@@ -48,7 +48,7 @@ record FeaturesReport(List<List<Results>> databases) implements Printable {
     Results other = builds.getLast();
     boolean compares = builds.size() > 1;
     List<String> lines = new ArrayList<>();
-    lines.add(own.database().replaceFirst(", (.*)", " ($1)") + ":");
+    lines.add(own.database() + ":");
     lines.add("");
     lines.add(
         "| Feature | Bytes | Items/s | Ratio | Node's CPU µs | Database's CPU µs | Rows |"
