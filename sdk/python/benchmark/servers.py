@@ -77,7 +77,9 @@ class Servers(ExitStack):
     def querator(self) -> Server:
         command = os.environ.get("QUERATOR_COMMAND") or str(Path(__file__).parents[3] / "querator")
         address = f"127.0.0.1:{_free_port()}"
-        node = self.start("querator", command, "--listen", address, "--data", str(self.folder / "data"), env={})
+        node = self.start(
+            "querator", command, "--listen", address, "--data", str(self.folder / "data"), env={}
+        )
         self._await(
             "querator", node, lambda: httpx.get(f"http://{address}/health/ready", trust_env=False).is_success
         )
