@@ -43,7 +43,6 @@ final class DepartureEffects {
 
   private final TurnContext turn;
   private final PartitionMemory memory;
-  private final ChainReader reader;
   private final ChainWriter writer;
   private final Joins joins;
 
@@ -64,7 +63,6 @@ final class DepartureEffects {
     this.local = local;
     this.handlers = handlers;
     this.turn = turn;
-    reader = turn.chain().reader();
     this.joins = joins;
     memory = turn.memory();
     writer = new ChainWriter(turn);
@@ -252,7 +250,7 @@ final class DepartureEffects {
     List<ItemHead> heads = unread.values().stream().map(one -> one.departure().head).toList();
     for (List<ItemHead> page : Heads.pages(heads, PAGE_BYTES)) {
       turn.budget().reserve(MemoryPool.costOf(page));
-      for (StoredItem row : reader.store().items(reader.opened(), Heads.positions(page))) {
+      for (StoredItem row : turn.rows().withContents(page.stream().map(StoredItem::withoutContent).toList())) {
         end(requireNonNull(unread.get(row.position())), row.content());
       }
     }

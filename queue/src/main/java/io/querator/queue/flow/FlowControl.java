@@ -97,10 +97,15 @@ public final class FlowControl {
       reader.openMarked(rows);
       subqueues.reindexAll();
     }
+    reindexBacklogs();
+    reader.read(rows);
+  }
+
+  /// Lets [#first] find the items without a tenant or group that the turn has added.
+  public void reindexBacklogs() {
     for (PriorityBacklog plain : memory.backlogs.all()) {
       reindex(plain);
     }
-    reader.read(rows);
   }
 
   /// Reindexes the items of a priority backlog. They compete for workers as the unnamed tenant.

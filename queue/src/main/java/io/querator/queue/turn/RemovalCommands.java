@@ -216,21 +216,30 @@ public final class RemovalCommands {
     }
   }
 
-  /// Completes up to `max` waiting items of a topic. An item that this turn has added must be
-  /// stored before it can move, so it is left to the next turn, with all items behind it.
+  /// Completes up to `max` waiting items of a topic. An item that this turn has added is stored
+  /// only as a kept row, which adds nothing to the turn's size. An item that this turn has moved is
+  /// left to the next turn, with all items behind it.
   void completeWaiting(int max) {
     GroupOrder order = new GroupOrder(turn);
+    memory.flow().reindexBacklogs();
     int left = max;
     for (int priority = Subqueue.PRIORITY_FIRST; priority <= Subqueue.PRIORITY_LAST; priority++) {
-      for (; left > 0 && !turn.changes().isFull(); left--) {
+      for (; left > 0; left--) {
         ItemHead first = memory.flow().first(priority);
         ItemHead head = first != null && first.hasGroup() ? order.oldest(first) : first;
-        if (head == null || turn.changes().writes(head.position())) {
+        if (head == null || !canComplete(head)) {
           break;
         }
         completeUnleased(head);
       }
     }
+  }
+
+  private boolean canComplete(ItemHead head) {
+    TurnChanges changes = turn.changes();
+    return changes.writes(head.position())
+        ? changes.inserted(head.position()) != null
+        : !changes.isFull();
   }
 
   public void deleteUnleased(ItemHead head) {

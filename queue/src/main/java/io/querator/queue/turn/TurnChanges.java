@@ -17,6 +17,8 @@ import io.querator.storage.state.StateKey;
 import io.querator.storage.state.StoredLease;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.Comparator;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
@@ -82,12 +84,16 @@ public final class TurnChanges {
     touch();
   }
 
+  /// Moves a row. If this turn has inserted the row, [#batch] inserts it at its new position
+  /// instead.
   void move(ItemHead row, Move move) {
     assert move.from() == row.position() : "the move is that of another row";
     assert moves.isEmpty() || Position.number(moves.getLast().to()) < Position.number(move.to())
         : "indexOf needs the moves in the order of their new positions";
-    bytes += MOVE_FACTOR * row.sizeBytes();
-    movedBytes += row.sizeBytes();
+    if (!writes(move.from())) {
+      bytes += MOVE_FACTOR * row.sizeBytes();
+      movedBytes += row.sizeBytes();
+    }
     moves.add(move);
     firstWritten = Math.min(firstWritten, Position.number(move.to()));
     take(move.from());
@@ -372,7 +378,27 @@ public final class TurnChanges {
   /// Returns how many stored rows this turn deletes or moves. The loop compares this with the
   /// number that the store reports.
   public int expectedRemovals() {
-    return expectedRemovals;
+    return expectedRemovals - (int) moves.stream().filter(this::movesInsertedRow).count();
+  }
+
+  private boolean movesInsertedRow(Move move) {
+    return writes(move.from()) && inserted(move.from()) != null;
+  }
+
+  /// Returns the new rows, each at the position that it has at the end of the turn.
+  private List<StoredItem> insertedRows() {
+    Map<Long, Move> bySource = new HashMap<>();
+    moves.stream().filter(this::movesInsertedRow).forEach(move -> bySource.put(move.from(), move));
+    if (bySource.isEmpty()) {
+      return items;
+    }
+    return items.stream()
+        .map(row ->
+            bySource.get(row.position()) instanceof Move move
+                ? new StoredItem(row.head().after(move), row.content().after(move))
+                : row)
+        .sorted(Comparator.comparingLong(row -> Position.number(row.position())))
+        .toList();
   }
 
   public Batch batch(Opened partition, TurnToken token) {
@@ -381,8 +407,8 @@ public final class TurnChanges {
     return new Batch(
         partition,
         token,
-        items,
-        moves,
+        insertedRows(),
+        moves.stream().filter(move -> !movesInsertedRow(move)).toList(),
         sorted,
         List.copyOf(leases.values()),
         endedLeases.build().sorted().toArray(),

@@ -558,7 +558,7 @@ public final class TurnContext {
   private void keepOrRemove(ItemHead head, String error) {
     if (settings.keeping().keeps()) {
       // Only a late complete can end an item that this turn has already moved.
-      ItemHead stored = changes.writes(head.position()) ? unmove(head) : head;
+      ItemHead stored = changes.movedTo(head.position()) != null ? unmove(head) : head;
       ItemExtra newExtra = newExtra(stored, error, Death.NONE);
       changes.move(
           stored,
