@@ -67,7 +67,7 @@ final class SubscriptionFields {
         .setMissed(clamped(cursor.missed()))
         .setBehindSeconds(
             cursor.behindSince() == 0 ? 0 : Math.max(0, now - cursor.behindSince()) / 1e6)
-        .setEnded(cursor.ended() && cursor.pending() == 0)
+        .setEnded(cursor.ended() && !cursor.hasUndelivered())
         .build();
   }
 

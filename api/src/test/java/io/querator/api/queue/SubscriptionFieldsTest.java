@@ -24,7 +24,7 @@ final class SubscriptionFieldsTest {
   }
 
   private static SubscriptionsListResponse partition(long count) {
-    var cursor = new SubscriptionCursor(ID, 0, 0, count, count, 0, false, null, List.of());
+    var cursor = new SubscriptionCursor(ID, 0, 0, count, count, 0, false, null, List.of(), null);
     return SubscriptionsListResponse.newBuilder()
         .addItems(SubscriptionFields.ofCursor(SubscriptionCursor.decode(cursor.encode()), 0))
         .build();

@@ -97,6 +97,7 @@ final class TransferCodec {
               case CRON_RUN -> Wire.Transfer.Reason.CRON_RUN;
               case FOLLOW_UP -> Wire.Transfer.Reason.FOLLOW_UP;
               case REPORT -> Wire.Transfer.Reason.REPORT;
+              case COPY -> Wire.Transfer.Reason.COPY;
             })
         .setPartitionIndex(transfer.target().partition())
         .setItem(QueueCodec.message(transfer.item()))
@@ -111,6 +112,7 @@ final class TransferCodec {
           case CRON_RUN -> Transfer.Reason.CRON_RUN;
           case FOLLOW_UP -> Transfer.Reason.FOLLOW_UP;
           case REPORT -> Transfer.Reason.REPORT;
+          case COPY -> Transfer.Reason.COPY;
           case UNRECOGNIZED ->
               throw new IllegalArgumentException(
                   "unknown transfer reason " + message.getReasonValue());

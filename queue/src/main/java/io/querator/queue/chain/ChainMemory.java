@@ -39,6 +39,7 @@ public final class ChainMemory {
 
   public final KeySweep extraAliases = new KeySweep(KeyKind.EXTRA_ALIAS, ExtraAliases.PAGE_KEYS);
   public final Subscriptions subscriptions = new Subscriptions();
+  public final KeptCache keptCache;
   public final KeptSweep keptSweep = new KeptSweep();
   public final JoinSweep joinSweep = new JoinSweep();
   public final RecentJoins recentJoins = new RecentJoins();
@@ -74,6 +75,7 @@ public final class ChainMemory {
     this.memory = memory;
     suspended = new SuspendedItems(memory);
     tenants = new TenantIndex(memory);
+    keptCache = new KeptCache(memory);
   }
 
   /// Reads the stored state. Blocks.
@@ -240,7 +242,9 @@ public final class ChainMemory {
     long behind = subscriptions.behindMicros(memory.turnBegan() + memory.clockOffset, lastKept);
     return new ChainStats(
         kept,
-        outgoing + cancellations,
+        outgoing
+            + cancellations
+            + memory.lanes.copyBatches().mapToLong(batch -> batch.positions().size()).sum(),
         memory.lanes.waitsFor(),
         totals.copied,
         totals.cancelled,

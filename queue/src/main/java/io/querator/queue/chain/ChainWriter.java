@@ -102,6 +102,7 @@ record ChainWriter(TurnContext turn) {
   void removeKept(ItemHead head) {
     turn.changes().remove(head);
     turn.memory().chains.kept--;
+    turn.memory().chains.keptCache.remove(head.position());
     turn.memory().chains.keptJoins.deleted(head, turn.memory().chains);
   }
 

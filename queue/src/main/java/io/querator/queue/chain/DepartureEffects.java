@@ -250,7 +250,8 @@ final class DepartureEffects {
     List<ItemHead> heads = unread.values().stream().map(one -> one.departure().head).toList();
     for (List<ItemHead> page : Heads.pages(heads, PAGE_BYTES)) {
       turn.budget().reserve(MemoryPool.costOf(page));
-      for (StoredItem row : turn.rows().withContents(page.stream().map(StoredItem::withoutContent).toList())) {
+      for (StoredItem row :
+          turn.rows().withContents(page.stream().map(StoredItem::withoutContent).toList())) {
         end(requireNonNull(unread.get(row.position())), row.content());
       }
     }

@@ -3,21 +3,18 @@ package io.querator.queue.chain;
 import io.querator.queue.budget.MemoryPool;
 import io.querator.queue.turn.TurnContext;
 import io.querator.storage.item.Heads;
-import io.querator.storage.item.ItemExtra;
 import io.querator.storage.item.ItemHead;
 import io.querator.storage.item.PageLimit;
 import io.querator.storage.item.Position;
 import io.querator.storage.item.PositionRange;
 import io.querator.storage.item.StoredItem;
-import java.util.HashMap;
 import java.util.List;
-import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /// Reads pages of rows for the [Subscriptions], within the turn's memory. Cursors at the same place
-/// share the last page. Owned by the partition loop; lives for one turn.
+/// share the last page, and later turns find it in the [KeptCache]. Owned by the partition loop;
+/// lives for one turn.
 final class KeptPages {
-  private static final int ITEMS = 1_000;
   private static final long BYTES = 4 << 20;
 
   /// Up to these sizes, contents are read together with their heads, which saves a query.
@@ -25,31 +22,36 @@ final class KeptPages {
 
   private static final long SMALL_PAGE_BYTES = 1 << 20;
 
-  private static final long SHARED_EXTRA_BYTES = 2 << 10;
-
   final ChainMemory chains;
 
-  /// The size of the copies that the turn has written.
+  /// The size of the copies that the turn has made.
   long copiedBytes;
 
   private final TurnContext turn;
   private final ChainReader reader;
   private @Nullable PositionRange range;
-  private List<StoredItem> rows = List.of();
-  private final Map<Long, ItemExtra> extras = new HashMap<>();
+  private final int itemsMax;
+  private List<CopySource> rows = List.of();
   private long reserved;
 
   KeptPages(TurnContext turn, ChainReader reader) {
     this.turn = turn;
     this.reader = reader;
     chains = turn.memory().chains;
+    itemsMax = turn.memory().limits.deadItems();
   }
 
   /// Returns the first rows after the position number `after`, up to and including `last`.
-  List<StoredItem> between(long after, long last) {
-    return page(
-        new PositionRange(
-            Position.notReady(Math.max(after + 1, chains.keptFrom)), Position.notReady(last)));
+  List<CopySource> between(long after, long last) {
+    long place = Math.max(after, chains.keptFrom - 1);
+    if (chains.keptCache.hasRowsAfter(place)) {
+      List<CopySource> cached = chains.keptCache.rowsAfter(place).stream().limit(itemsMax).toList();
+      return cached.subList(0, fitting(cached.stream().map(CopySource::head).toList()).size());
+    }
+    List<CopySource> page =
+        page(new PositionRange(Position.notReady(place + 1), Position.notReady(last)));
+    chains.keptCache.add(place, page);
+    return page;
   }
 
   /// Returns the positions of the damaged kept rows that [#between] leaves out.
@@ -64,41 +66,37 @@ final class KeptPages {
   }
 
   /// Returns the row at `position`, if it exists.
-  List<StoredItem> at(long position) {
+  List<CopySource> at(long position) {
     return page(new PositionRange(position, position));
   }
 
-  private List<StoredItem> page(PositionRange wanted) {
+  private List<CopySource> page(PositionRange wanted) {
     if (!wanted.equals(range)) {
       range = wanted;
       rows = List.of();
-      extras.clear();
       resize(0);
       if (!wanted.isEmpty()) {
-        rows = read(wanted);
+        rows =
+            read(wanted).stream().map(row -> new CopySource(row, turn.settings().queue())).toList();
       }
     }
     return rows;
   }
 
-  /// Returns the `extra` of a row of the last page. A small row is decoded only once.
-  ItemExtra extra(StoredItem row) {
-    return row.heldBytes() > SHARED_EXTRA_BYTES
-        ? row.extra()
-        : extras.computeIfAbsent(row.position(), _ -> row.extra());
+  /// Returns the first rows whose copies the turn could still write.
+  private List<ItemHead> fitting(List<ItemHead> heads) {
+    return Heads.first(heads, Math.min(BYTES, turn.changes().movableBytes()));
   }
 
   private List<StoredItem> read(PositionRange wanted) {
     long guess =
         Math.min(
-            SMALL_PAGE_BYTES, Math.min(ITEMS, wanted.to() - wanted.from() + 1) * SMALL_ITEM_BYTES);
+            SMALL_PAGE_BYTES,
+            Math.min(itemsMax, wanted.to() - wanted.from() + 1) * SMALL_ITEM_BYTES);
     reserved = turn.budget().tryReserve(MemoryPool.costOf(guess)) ? MemoryPool.costOf(guess) : 0;
-    PageLimit limit = new PageLimit(ITEMS, guess, reserved == 0 ? 0 : SMALL_ITEM_BYTES);
+    PageLimit limit = new PageLimit(itemsMax, guess, reserved == 0 ? 0 : SMALL_ITEM_BYTES);
     List<StoredItem> found = reader.store().items(reader.opened(), wanted, limit);
-    List<ItemHead> page =
-        Heads.first(
-            found.stream().map(StoredItem::head).toList(),
-            Math.min(BYTES, turn.changes().movableBytes()));
+    List<ItemHead> page = fitting(found.stream().map(StoredItem::head).toList());
     resize(MemoryPool.costOf(page));
     return turn.rows().withContents(found.subList(0, page.size()));
   }

@@ -7,6 +7,7 @@ import io.querator.queue.ProgressTimer;
 import io.querator.queue.QueueSettings;
 import io.querator.queue.damage.Damage;
 import io.querator.queue.memory.PartitionMemory;
+import io.querator.queue.transfer.OutgoingTransfers;
 import io.querator.queue.transfer.TransferTargets;
 import io.querator.queue.turn.TurnChanges;
 import io.querator.queue.turn.TurnContext;
@@ -16,16 +17,13 @@ import io.querator.storage.PartitionKey;
 import io.querator.storage.PartitionStore;
 import io.querator.storage.catalog.Subscription;
 import io.querator.storage.item.Heads;
-import io.querator.storage.item.ItemChain;
-import io.querator.storage.item.ItemContent;
-import io.querator.storage.item.ItemExtra;
-import io.querator.storage.item.ItemFlow;
 import io.querator.storage.item.ItemHead;
 import io.querator.storage.item.Position;
 import io.querator.storage.item.PositionRange;
-import io.querator.storage.item.StoredItem;
 import io.querator.storage.state.StateKind;
 import io.querator.storage.state.SubscriptionCursor;
+import io.querator.storage.state.SubscriptionCursor.Sending;
+import io.querator.storage.state.TransferBatch;
 import java.time.Instant;
 import java.util.Arrays;
 import java.util.HashMap;
@@ -40,11 +38,13 @@ import org.jspecify.annotations.Nullable;
 
 /// Copies a partition's kept items for the queue's subscriptions. Owned by the partition loop.
 ///
-/// Each subscription has a cursor. One turn writes a page of copies as outgoing rows together with
-/// the cursor's new place, so every item is copied once. The next page follows when the last copy
-/// has been delivered. A cursor may take that page early if another cursor reads it, so that
-/// subscriptions stay together and share their reads. A target that is unavailable therefore costs
-/// at most two pages of rows.
+/// Each subscription has a cursor. One commit stores the cursor's new place together with the
+/// copies of the page that it has passed, so every item is copied once. The next page follows when
+/// the last copy has been delivered, which keeps the copies in order.
+///
+/// The copies are usually stored as open batches that list the kept rows, and have no rows of their
+/// own. They are written as outgoing rows if [OutgoingTransfers#tryOpen] cannot open the batches,
+/// or if the target does not accept a batch.
 public final class Subscriptions {
 
   /// Once a turn has copied this much, the other subscriptions wait for the next turn.
@@ -71,15 +71,13 @@ public final class Subscriptions {
     private @Nullable Instant until;
     private long retryAt = Long.MIN_VALUE;
 
-    /// The position of the last copy of the previous page, or 0 once that copy is delivered. It is
-    /// not stored, so a new owner waits for `pending` instead.
-    private long earlierPending;
+    private @Nullable Sending sending;
 
     private Cursor(SubscriptionCursor stored) {
       id = stored.id();
       after = stored.after();
       pending = stored.pending();
-      earlierPending = pending;
+      sending = stored.sending();
       copied = stored.copied();
       missed = stored.missed();
       behindSince = stored.behindSince();
@@ -88,8 +86,8 @@ public final class Subscriptions {
       skipped = new TreeSet<>(stored.skipped());
     }
 
-    private boolean isAwake(long now) {
-      return !ended && retryAt <= now;
+    private boolean hasUndelivered() {
+      return pending != 0 || sending != null;
     }
 
     /// Returns the first skipped row that has been repaired or deleted.
@@ -101,7 +99,16 @@ public final class Subscriptions {
 
     private SubscriptionCursor record() {
       return new SubscriptionCursor(
-          id, after, pending, copied, missed, behindSince, ended, until, List.copyOf(skipped));
+          id,
+          after,
+          pending,
+          copied,
+          missed,
+          behindSince,
+          ended,
+          until,
+          List.copyOf(skipped),
+          sending);
     }
   }
 
@@ -149,9 +156,6 @@ public final class Subscriptions {
       if (cursor.pending == position) {
         cursor.pending = 0;
       }
-      if (cursor.earlierPending == position) {
-        cursor.earlierPending = 0;
-      }
     }
   }
 
@@ -162,7 +166,7 @@ public final class Subscriptions {
   long behindMicros(long now, long lastKept) {
     long behind = 0;
     for (Cursor cursor : cursors.values()) {
-      if (cursor.pending != 0 || (!cursor.ended && cursor.after < lastKept)) {
+      if (cursor.hasUndelivered() || (!cursor.ended && cursor.after < lastKept)) {
         behind =
             Math.max(behind, cursor.behindSince == 0 ? 1 : Math.max(1, now - cursor.behindSince));
       }
@@ -211,7 +215,7 @@ public final class Subscriptions {
       return Long.MAX_VALUE;
     }
     if (cursor.after < memory.chains.lastKept) {
-      return cursor.pending == 0 ? cursor.retryAt : Long.MAX_VALUE;
+      return cursor.hasUndelivered() ? Long.MAX_VALUE : cursor.retryAt;
     }
     return subscription.until() == null ? Long.MAX_VALUE : until(subscription) - memory.clockOffset;
   }
@@ -222,7 +226,8 @@ public final class Subscriptions {
 
   /// Creates and deletes cursors as the queue's definition says, and copies the next pages. May
   /// block.
-  public void step(TurnContext turn, TransferTargets targets) {
+  public void step(CopyWriter writer) {
+    TurnContext turn = writer.turn();
     List<Subscription> subscriptions = turn.settings().keeping().subscriptions();
     if (subscriptions.isEmpty() && cursors.isEmpty()) {
       return;
@@ -231,7 +236,6 @@ public final class Subscriptions {
       removeOthers(subscriptions, turn.changes());
     }
     ChainReader reader = turn.chain().reader();
-    Set<Long> duePages = duePages(turn);
     KeptPages pages = new KeptPages(turn, reader);
     for (Subscription subscription : subscriptions) {
       if (turn.memory().damage.holds(subscription)) {
@@ -241,24 +245,30 @@ public final class Subscriptions {
       SubscriptionCursor before = known == null ? null : known.record();
       Cursor cursor = known == null ? start(subscription, turn) : known;
       applyEnd(subscription, cursor, turn);
-      copyRepaired(subscription, cursor, pages, turn, targets);
+      copyRepaired(subscription, cursor, pages, writer);
       if (cursor.after < turn.memory().chains.lastKept
           && cursor.behindSince == 0
           && !cursor.ended) {
         cursor.behindSince = turn.now() + turn.memory().clockOffset;
       }
-      boolean sharesPage =
-          duePages.contains(cursor.after)
-              && cursor.earlierPending == 0
-              && cursor.isAwake(turn.now());
-      if ((sharesPage || nextStep(subscription, cursor, turn.memory()) <= turn.now())
+      if (nextStep(subscription, cursor, turn.memory()) <= turn.now()
           && pages.copiedBytes < TURN_BYTES) {
-        copy(subscription, cursor, pages, turn, targets);
+        copy(subscription, cursor, pages, writer);
       }
       if (!cursor.record().equals(before)) {
         turn.changes().putState(cursor.record().encode());
       }
     }
+    long lastKept = turn.memory().chains.lastKept;
+    turn.memory()
+        .chains
+        .keptCache
+        .dropUpTo(
+            cursors.values().stream()
+                .filter(cursor -> !cursor.ended)
+                .mapToLong(cursor -> cursor.after)
+                .min()
+                .orElse(lastKept));
   }
 
   /// Lets a cursor that has ended continue if the subscription now ends later.
@@ -274,21 +284,15 @@ public final class Subscriptions {
     cursor.ended &= cursor.until != null;
   }
 
-  /// Returns the places of the cursors that are ready for their next page.
-  private Set<Long> duePages(TurnContext turn) {
-    return cursors.values().stream()
-        .filter(cursor -> cursor.pending == 0 && cursor.isAwake(turn.now()))
-        .map(cursor -> cursor.after)
-        .filter(after -> after < turn.memory().chains.lastKept)
-        .collect(Collectors.toSet());
-  }
-
+  /// The cursor of a deleted subscription stays while it has open batches, to protect their rows.
   private void removeOthers(List<Subscription> subscriptions, TurnChanges changes) {
     Set<Long> wanted = subscriptions.stream().map(Subscription::id).collect(Collectors.toSet());
-    cursors.values().stream()
-        .filter(cursor -> !wanted.contains(cursor.id))
-        .forEach(cursor -> changes.deleteState(cursor.record().key()));
-    cursors.keySet().retainAll(wanted);
+    for (Cursor cursor : List.copyOf(cursors.values())) {
+      if (!wanted.contains(cursor.id) && cursor.sending == null) {
+        changes.deleteState(cursor.record().key());
+        cursors.remove(cursor.id);
+      }
+    }
   }
 
   /// Creates a cursor before the first row that has ended at or after `since`, or after all rows.
@@ -301,7 +305,16 @@ public final class Subscriptions {
     Cursor cursor =
         new Cursor(
             new SubscriptionCursor(
-                subscription.id(), after, 0, 0, 0, 0, false, subscription.until(), List.of()));
+                subscription.id(),
+                after,
+                0,
+                0,
+                0,
+                0,
+                false,
+                subscription.until(),
+                List.of(),
+                null));
     cursors.put(cursor.id, cursor);
     return cursor;
   }
@@ -332,23 +345,25 @@ public final class Subscriptions {
   }
 
   private static void copy(
-      Subscription subscription,
-      Cursor cursor,
-      KeptPages pages,
-      TurnContext turn,
-      TransferTargets targets) {
+      Subscription subscription, Cursor cursor, KeptPages pages, CopyWriter writer) {
+    TurnContext turn = writer.turn();
     long lastKept = turn.memory().chains.lastKept;
     if (cursor.after < lastKept) {
-      int partition =
-          targets.partitionForCopies(subscription.to(), new PartitionKey(subscription.anchor()));
+      int partition = writer.partition(subscription.to(), subscription.anchor());
       if (partition < 0) {
         cursor.retryAt = turn.now() + RETRY_MICROS;
         return;
       }
       cursor.timer.progressed();
-      cursor.earlierPending = cursor.pending;
-      for (StoredItem row : advance(subscription, cursor, pages, lastKept)) {
-        writeCopy(row, sendOf(subscription, partition), cursor, pages, turn);
+      long from = cursor.after;
+      List<CopySource> selected = advance(subscription, cursor, pages, lastKept);
+      count(selected, cursor, pages, turn);
+      int batches = selected.isEmpty() ? 0 : writer.openBatches(subscription, partition, selected);
+      if (batches > 0) {
+        cursor.sending = new Sending(from, batches);
+      } else if (!selected.isEmpty()) {
+        cursor.pending =
+            writer.write(selected, subscription.to(), subscription.anchor(), partition);
       }
     }
     cursor.ended |=
@@ -358,70 +373,98 @@ public final class Subscriptions {
   /// Copies one row that was damaged when the cursor passed it. The copy is written even if the
   /// target is unavailable, because no kept item is deleted until then.
   private static void copyRepaired(
-      Subscription subscription,
-      Cursor cursor,
-      KeptPages pages,
-      TurnContext turn,
-      TransferTargets targets) {
+      Subscription subscription, Cursor cursor, KeptPages pages, CopyWriter writer) {
+    TurnContext turn = writer.turn();
     Optional<Long> repaired = cursor.repaired(turn.memory().damage);
     if (repaired.isEmpty() || pages.copiedBytes >= TURN_BYTES) {
       return;
     }
     cursor.skipped.remove(repaired.get());
-    for (StoredItem row : pages.at(repaired.get())) {
-      if (row.head().placedAt() < until(subscription) && selects(subscription, row, pages)) {
-        int partition =
-            targets.partitionForCopies(subscription.to(), new PartitionKey(subscription.anchor()));
-        writeCopy(row, sendOf(subscription, Math.max(0, partition)), cursor, pages, turn);
+    for (CopySource row : pages.at(repaired.get())) {
+      if (row.head().placedAt() < until(subscription) && selects(subscription, row)) {
+        count(List.of(row), cursor, pages, turn);
+        cursor.pending = writer.write(List.of(row), subscription.to(), subscription.anchor());
       }
     }
   }
 
-  private static ItemChain.Send sendOf(Subscription subscription, int partition) {
-    return new ItemChain.Send(subscription.to(), subscription.anchor(), partition, 0, null, true);
+  private static void count(
+      List<CopySource> rows, Cursor cursor, KeptPages pages, TurnContext turn) {
+    cursor.copied += rows.size();
+    turn.totals().copied += rows.size();
+    rows.forEach(row -> pages.copiedBytes += row.copy().sizeBytes());
   }
 
-  private static void writeCopy(
-      StoredItem row, ItemChain.Send send, Cursor cursor, KeptPages pages, TurnContext turn) {
-    ItemContent copy = copyOf(row, pages.extra(row), turn.settings().queue(), send);
-    cursor.pending =
-        new ChainWriter(turn).send(send.anchor(), copy, ChainWriter.NO_EXPIRY).position();
-    cursor.copied++;
-    turn.totals().copied++;
-    pages.copiedBytes += copy.sizeBytes();
-    // The copy outlives its page, and the commit encodes it once more.
-    turn.budget().reserve(2 * copy.sizeBytes());
+  /// Records the result of a batch of copies that is about to be closed. Unless the target has
+  /// accepted the copies, they are written as outgoing rows. May block.
+  ///
+  /// @return false if this turn cannot do that, so that the batch must stay open
+  public boolean settle(TransferBatch batch, boolean accepted, CopyWriter writer) {
+    TurnContext turn = writer.turn();
+    TransferBatch.Copies copies = requireNonNull(batch.copies(), "copies");
+    Damage damage = turn.memory().damage;
+    if (damage.has(SubscriptionCursor.key(copies.subscription()))) {
+      return false; // After its repair, the cursor would take the batch for lost.
+    }
+    List<ItemHead> unsent = accepted ? List.of() : writer.storedRows(batch);
+    if (!writer.fit(unsent)) {
+      return false;
+    }
+    long last =
+        unsent.isEmpty() ? 0 : writer.write(writer.read(unsent), batch.queue(), copies.anchor());
+    // An operator may have deleted a damaged cursor.
+    if (cursors.get(copies.subscription()) instanceof Cursor cursor
+        && cursor.sending instanceof Sending(var after, var batches)) {
+      cursor.sending = batches > 1 ? new Sending(after, batches - 1) : null;
+      cursor.pending = last == 0 ? cursor.pending : last;
+      if (!accepted) {
+        cursor.copied -= batch.positions().size() - unsent.size();
+        batch.positions().stream().filter(damage::has).forEach(cursor.skipped::add);
+      }
+      turn.changes().putState(cursor.record().encode());
+    }
+    return true;
   }
 
-  private static ItemContent copyOf(
-      StoredItem row, ItemExtra extra, String queue, ItemChain.Send send) {
-    ItemFlow flow = extra.flow();
-    return row.content()
-        .with(
-            ItemExtra.of(extra.headers())
-                .with(new ItemFlow(flow.priority(), flow.tenant(), flow.group()))
-                .with(extra.attributes())
-                .with(
-                    ItemChain.sent(
-                        ItemChain.Parent.of(queue, extra.origin(), extra, flow), null, send)));
+  /// Moves each cursor back before its page if an operator has deleted the damaged record of one of
+  /// its batches. The page may then arrive twice, but is not lost. Must follow the load of the
+  /// batches.
+  public void repeatLostBatches(PartitionMemory memory) {
+    for (Cursor cursor : cursors.values()) {
+      if (cursor.sending instanceof Sending(var after, var batches)
+          && !memory.damage.holdsTransfers()) {
+        int open =
+            (int)
+                memory
+                    .lanes
+                    .copyBatches()
+                    .filter(batch -> requireNonNull(batch.copies()).subscription() == cursor.id)
+                    .count();
+        if (open < batches) {
+          cursor.after = after;
+          cursor.ended = false;
+          cursor.sending = open == 0 ? null : new Sending(after, open);
+        }
+      }
+    }
   }
 
   /// Moves a cursor forward by one page, but not beyond the position number `last`.
   ///
   /// @return the items that the cursor has passed and that the subscription selects
-  private static List<StoredItem> advance(
+  private static List<CopySource> advance(
       Subscription subscription, Cursor cursor, KeptPages pages, long last) {
     long from = cursor.after;
-    List<StoredItem> page = pages.between(from, last);
-    List<StoredItem> passed =
+    List<CopySource> page = pages.between(from, last);
+    List<CopySource> passed =
         page.stream()
             .takeWhile(row -> !row.head().isKept() || row.head().placedAt() < until(subscription))
             .toList();
     cursor.ended = passed.size() < page.size();
     if (cursor.ended) {
-      cursor.after = Position.number(page.get(passed.size()).position()) - 1;
+      cursor.after = page.get(passed.size()).number() - 1;
     } else {
-      cursor.after = page.isEmpty() ? last : Position.number(page.getLast().position());
+      cursor.after = page.isEmpty() ? last : page.getLast().number();
     }
     cursor.skipped.addAll(pages.damagedBetween(from, cursor.after));
     if (cursor.ended || cursor.after >= pages.chains.lastKept) {
@@ -429,19 +472,19 @@ public final class Subscriptions {
     } else if (!page.isEmpty()) {
       cursor.behindSince = page.getLast().head().placedAt();
     }
-    return passed.stream().filter(row -> selects(subscription, row, pages)).toList();
+    return passed.stream().filter(row -> selects(subscription, row)).toList();
   }
 
-  private static boolean selects(Subscription subscription, StoredItem row, KeptPages pages) {
+  private static boolean selects(Subscription subscription, CopySource row) {
     return row.head().isKept()
         && (subscription.since() == null
             || row.head().placedAt() >= Micros.of(subscription.since()))
         && subscription.matches(row.content().kind())
-        && requireNonNull(pages.extra(row).chain().ending()).isCompleted();
+        && row.isCompleted();
   }
 
   /// Returns the position number up to which no subscription needs the kept rows. A subscription
-  /// that has ended, or whose target was deleted, needs none.
+  /// that has ended, or whose target was deleted, needs only those in its open batches.
   long passedByAll(TurnContext turn, TransferTargets targets) {
     long passed = turn.memory().chains.lastKept;
     for (Subscription subscription : turn.settings().keeping().subscriptions()) {
@@ -451,6 +494,11 @@ public final class Subscriptions {
           && targets.availability(subscription.to(), new PartitionKey(subscription.anchor()))
               != TransferTargets.Availability.GONE) {
         passed = cursor.after;
+      }
+    }
+    for (Cursor cursor : cursors.values()) {
+      if (cursor.sending != null) {
+        passed = Math.min(passed, cursor.sending.after());
       }
     }
     return passed;

@@ -127,6 +127,7 @@ public final class MemoryLoader {
     }
     memory.chains.load(store);
     memory.transfers.load(store, memory, start);
+    memory.chains.subscriptions.repeatLostBatches(memory);
     memory.cancels.load(store);
   }
 

@@ -203,6 +203,7 @@ public final class PartitionMemory {
       flow.pins.cache.evictExcess();
     }
     keyFilters.evictExcess();
+    chains.keptCache.evictExcess();
     heads.limit();
   }
 

@@ -88,7 +88,7 @@ public record IncomingTransfers(TurnContext turn, IncomingItems incoming, Transf
         && command.transfers().stream()
             .anyMatch(transfer ->
                 switch (transfer.reason()) {
-                  case FOLLOW_UP, REDRIVE -> true;
+                  case FOLLOW_UP, COPY, REDRIVE -> true;
                   // A cron run only moves between the partitions of its queue.
                   case DEAD_LETTER, REPORT, CRON_RUN -> false;
                 });
@@ -154,6 +154,7 @@ public record IncomingTransfers(TurnContext turn, IncomingItems incoming, Transf
           }
         }
         case FOLLOW_UP -> followUps.add(FollowUp.arrived(item.content()));
+        case COPY -> followUps.add(new AddCommand.NewItem(item.content(), Command.AT_ONCE));
         case REPORT -> {
           if (RedriveNotice.is(item.content())) {
             notices.add(RedriveNotice.decode(item.content()));

@@ -12,7 +12,8 @@ import org.jspecify.annotations.Nullable;
 final class OpenBatch {
   final TransferBatch stored;
 
-  /// By position, the rows of the batch that have not been deleted or cleared since.
+  /// By position, the rows of the batch that have not been deleted or cleared since. A batch with
+  /// [TransferBatch#copies] has none.
   final TreeMap<Long, ItemHead> rows = new TreeMap<>();
 
   /// Whether the target's database has rejected the data of this batch.

@@ -7,6 +7,9 @@ import io.querator.queue.ItemId;
 import io.querator.queue.Outcome;
 import io.querator.queue.PartitionContext;
 import io.querator.queue.TransferCommand;
+import io.querator.queue.budget.MemoryPool;
+import io.querator.queue.budget.Reservation;
+import io.querator.queue.chain.CopyWriter;
 import io.querator.queue.cron.CronRun;
 import io.querator.queue.memory.PartitionMemory;
 import io.querator.queue.transfer.legacy.LegacyDeliveries;
@@ -14,6 +17,7 @@ import io.querator.queue.turn.Turn;
 import io.querator.queue.turn.TurnContext;
 import io.querator.storage.PartitionKey;
 import io.querator.storage.catalog.DeadLetterRule;
+import io.querator.storage.item.ChainRows;
 import io.querator.storage.item.Heads;
 import io.querator.storage.item.ItemHead;
 import io.querator.storage.state.BatchDecision;
@@ -30,6 +34,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
 
 /// The sender's decisions in one turn: it opens batches, and settles them when their targets have
 /// answered. Owned by the partition loop; lives for one turn.
@@ -80,6 +85,49 @@ public final class OutgoingTransfers {
     return memory.lanes.sendingTo(target).isEmpty();
   }
 
+  public CopyWriter copyWriter() {
+    return new CopyWriter(turnContext, context.transfers(), this);
+  }
+
+  /// Opens batches for a subscription's copies, which then need no outgoing rows. That is possible
+  /// only while nothing else is on its way to the queue, because the copies could overtake it.
+  ///
+  /// @param kept the rows that were copied, in the order of `transfers`
+  /// @return the number of batches, or 0 if the copies must be written as outgoing rows
+  public int tryOpen(TransferBatch.Copies copies, List<ItemHead> kept, List<Transfer> transfers) {
+    long dueAt = ChainRows.lane(ChainRows.OUTGOING, copies.anchor());
+    String queue = transfers.getFirst().target().queue();
+    if (!memory.lanes.canStart(dueAt)
+        || memory.damage.holdsTransfers()
+        || !turnContext.changes().hasRoomForState()
+        || !(context.transfers().routeAtOnce(queue, transfers)
+            instanceof TransferTargets.Routing.Found(var routes))
+        || routes.stream()
+            .anyMatch(route ->
+                memory.lanes.sendingTo(route.partition()).contains(TransferSource.OUTGOING))) {
+      return 0;
+    }
+    Reservation contents = context.pools().deliveries().open(turnContext.settings().account());
+    if (!contents.tryGrow(MemoryPool.costOf(kept)) || !turnContext.tryUseCompactChains()) {
+      contents.close();
+      return 0;
+    }
+    TransferLane lane = memory.lanes.lane(dueAt);
+    lane.keep(contents);
+    for (TransferTargets.Route route : routes) {
+      open(
+          lane,
+          new TransferEvent.Routed(
+              queue,
+              route.partition(),
+              route.admission(),
+              route.items().stream().map(kept::get).toList(),
+              route.items().stream().map(transfers::get).toList()),
+          copies);
+    }
+    return routes.size();
+  }
+
   /// Applies the result of the background task of a lane.
   public void apply(long dueAt, List<TransferEvent> events) {
     TransferLane lane = memory.lanes.lane(dueAt);
@@ -96,7 +144,7 @@ public final class OutgoingTransfers {
             // The queue was replaced while this lane was routed, and the new one has its own lane.
             pause(lane, routed.queue(), RETRY_MICROS);
           } else if (!outdated) {
-            open(lane, routed);
+            open(lane, routed, null);
           }
         }
         case TransferEvent.Answered answered -> answered(lane, answered);
@@ -162,30 +210,39 @@ public final class OutgoingTransfers {
         && target.equals(turnContext.settings().deadQueue());
   }
 
-  private void open(TransferLane lane, TransferEvent.Routed routed) {
+  private void open(
+      TransferLane lane, TransferEvent.Routed routed, TransferBatch.@Nullable Copies copies) {
     // Positions rise from one owner to the next, except after a restore from a backup.
     long number = Math.max(memory.nextLease(), state.highestNumber + 1);
     BatchId id = new BatchId(number, context.random().nextLong());
     List<Long> positions = routed.rows().stream().map(ItemHead::position).toList();
     TransferBatch batch =
-        new TransferBatch(lane.source(), routed.queue(), routed.partition(), id, positions);
+        new TransferBatch(lane.source(), routed.queue(), routed.partition(), id, positions, copies);
     turnContext.changes().putState(batch.encode());
 
     TransferSender sender =
         new TransferSender(turnContext.settings().queue(), memory.key(), lane.source());
     TransferCommand.Accept offer =
         new TransferCommand.Accept(sender, id, routed.transfers(), routed.admission());
-    lane.open(new OpenBatch(batch, routed.rows(), offer));
+    lane.open(new OpenBatch(batch, copies == null ? routed.rows() : List.of(), offer));
   }
 
   private void answered(TransferLane lane, TransferEvent.Answered answered) {
     OpenBatch batch = requireNonNull(lane.batchFor(answered.offer().partition()), "open batch");
     boolean cancelled = answered.offer().command().isCancellation();
     switch (answered.outcome()) {
-      case Outcome.Done<BatchDecision>(var decision) -> decided(lane, batch, decision, cancelled);
+      case Outcome.Done<BatchDecision>(var decision) -> {
+        if (settleCopies(
+            lane, batch, decision.accepted() && decision.batch().equals(batch.stored.id()))) {
+          decided(lane, batch, decision, cancelled);
+        }
+      }
       // A partition is dropped only when all batches that it has accepted are settled.
-      case Outcome.NotExecuted<BatchDecision>(var reason) when reason == Outcome.Reason.DELETED ->
+      case Outcome.NotExecuted<BatchDecision>(var reason) when reason == Outcome.Reason.DELETED -> {
+        if (settleCopies(lane, batch, false)) {
           close(lane, batch);
+        }
+      }
       // The target could not store its decision either, so the next task cancels the batch.
       case Outcome.Refused<BatchDecision> _ when !cancelled -> batch.rejected = true;
       case Outcome.NotExecuted<BatchDecision> _,
@@ -193,6 +250,19 @@ public final class OutgoingTransfers {
           Outcome.Refused<BatchDecision> _ ->
           failed(lane, batch);
     }
+  }
+
+  /// Tells a subscription what has become of its copies, if `batch` has any.
+  ///
+  /// @return false if the batch must stay open. Its target will repeat its answer
+  private boolean settleCopies(TransferLane lane, OpenBatch batch, boolean accepted) {
+    boolean settled =
+        batch.stored.copies() == null
+            || memory.chains.subscriptions.settle(batch.stored, accepted, copyWriter());
+    if (!settled) {
+      failed(lane, batch);
+    }
+    return settled;
   }
 
   /// @param decision about `batch`, or about a batch whose number is not lower. In the second case

@@ -13,8 +13,11 @@ public record Transfer(Reason reason, TransferTarget target, TransferItem item) 
     /// A cron schedule has created the item, and its tenant or group may be in another partition.
     CRON_RUN,
 
-    /// The item is a follow-up, a part, or a subscription's copy.
+    /// The item is a follow-up, a part, or a subscription's copy that has an outgoing row.
     FOLLOW_UP,
+
+    /// The item is a subscription's copy, in the form in which the target stores it.
+    COPY,
 
     /// The payload is a [io.querator.storage.state.PartReport].
     REPORT

@@ -7,6 +7,7 @@ import io.querator.queue.budget.Reservation;
 import io.querator.storage.PartitionKey;
 import io.querator.storage.item.Due;
 import io.querator.storage.item.ItemHead;
+import io.querator.storage.state.TransferBatch;
 import io.querator.storage.state.TransferSource;
 import java.util.Collection;
 import java.util.HashSet;
@@ -195,6 +196,13 @@ public final class TransferLane {
 
   Stream<String> receivingQueues() {
     return batches.values().stream().map(batch -> batch.stored.queue());
+  }
+
+  /// Returns the open batches that have [TransferBatch#copies].
+  Stream<TransferBatch> copyBatches() {
+    return batches.values().stream()
+        .map(batch -> batch.stored)
+        .filter(batch -> batch.copies() != null);
   }
 
   /// Returns since when the lane has had rows, and none of them has left.

@@ -9,6 +9,7 @@ import io.querator.storage.item.ChainRows;
 import io.querator.storage.item.Due;
 import io.querator.storage.item.ItemHead;
 import io.querator.storage.item.RowState;
+import io.querator.storage.state.TransferBatch;
 import io.querator.storage.state.TransferSource;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -98,7 +99,7 @@ public final class TransferLanes {
     return withdrawn;
   }
 
-  /// Whether there may be [RowState#OUTGOING] rows.
+  /// Whether there may be [RowState#OUTGOING] rows, or open batches of copies.
   public boolean hasOutgoing() {
     return !ofTargets.isEmpty();
   }
@@ -106,6 +107,16 @@ public final class TransferLanes {
   /// Returns the queues for which batches of [RowState#OUTGOING] rows are open.
   public Stream<String> receivingQueues() {
     return ofTargets.values().stream().flatMap(TransferLane::receivingQueues);
+  }
+
+  /// Returns the open batches that have [TransferBatch#copies].
+  public Stream<TransferBatch> copyBatches() {
+    return ofTargets.values().stream().flatMap(TransferLane::copyBatches);
+  }
+
+  /// Whether the lane `dueAt` has no rows, batch or task, and may become active now.
+  boolean canStart(long dueAt) {
+    return !ofTargets.containsKey(dueAt) && new Room().any > 0;
   }
 
   /// Returns how many rows the lanes have cached.

@@ -4,6 +4,7 @@ import io.querator.queue.cron.CronRun;
 import io.querator.queue.memory.PartitionMemory;
 import io.querator.storage.OpenResult.Opened;
 import io.querator.storage.PartitionStore;
+import io.querator.storage.item.ChainRows;
 import io.querator.storage.item.ItemHead;
 import io.querator.storage.state.BatchDecision;
 import io.querator.storage.state.OutboxReceipt;
@@ -57,6 +58,13 @@ public final class TransferState {
   }
 
   private static void loadBatch(TransferBatch batch, PartitionStore store, PartitionMemory memory) {
+    if (batch.copies() instanceof TransferBatch.Copies copies) {
+      memory
+          .lanes
+          .lane(ChainRows.lane(ChainRows.OUTGOING, copies.anchor()))
+          .open(new OpenBatch(batch, List.of(), null));
+      return;
+    }
     long[] positions = batch.positions().stream().mapToLong(Long::longValue).toArray();
     List<ItemHead> rows = memory.withoutCleared(store.heads(memory.opened(), positions));
     // The rows may have been deleted or cleared, or a newer owner may have settled the batch.

@@ -33,6 +33,12 @@ public interface TransferTargets extends CancelTargets {
   /// Chooses a partition of `queue` for each item. Blocks.
   Routing route(String queue, List<Transfer> transfers);
 
+  /// Like [#route], but must not block. The queue counts as unavailable if a partition would have
+  /// to be asked, which is the case for a while after the number of partitions has changed.
+  default Routing routeAtOnce(String queue, List<Transfer> transfers) {
+    return new Routing.Unavailable();
+  }
+
   /// Finds out whether follow-ups or reports can be sent to a queue. May block.
   ///
   /// @param anchor see [io.querator.storage.item.ItemChain.Send#anchor]

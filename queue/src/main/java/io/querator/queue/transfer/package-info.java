@@ -9,7 +9,8 @@
 /// 4. The sender deletes the rows and the batch.
 ///
 /// If the answer is lost, the sender cancels the batch. The receipt then shows whether the target
-/// had accepted it. See ADR 0040.
+/// had accepted it. A subscription's copies usually have no rows, and begin at step 2. See ADR
+/// 0040.
 @NullMarked
 package io.querator.queue.transfer;
 

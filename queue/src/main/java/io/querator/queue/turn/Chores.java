@@ -71,7 +71,7 @@ public final class Chores {
                   everyTurn(
                       (memory, settings) -> memory.chains.subscriptions.nextStep(memory, settings),
                       (memory, turn) ->
-                          memory.chains.subscriptions.step(turn.context(), turn.targets())),
+                          memory.chains.subscriptions.step(turn.transfers().copyWriter())),
                   timed(
                       (memory, settings) -> memory.chains.keptSweep.nextStep(memory, settings),
                       (memory, turn) ->

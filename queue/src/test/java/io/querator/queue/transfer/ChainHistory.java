@@ -24,6 +24,7 @@ import io.querator.storage.Batch;
 import io.querator.storage.BatchBuilder;
 import io.querator.storage.CommitResult;
 import io.querator.storage.Micros;
+import io.querator.storage.PartitionKey;
 import io.querator.storage.TurnToken;
 import io.querator.storage.catalog.KeepRule;
 import io.querator.storage.catalog.QueueDefinition.Flow;
@@ -50,6 +51,7 @@ import io.querator.storage.state.StateEntry;
 import io.querator.storage.state.StateKey;
 import io.querator.storage.state.StateKind;
 import io.querator.storage.state.SubscriptionCursor;
+import io.querator.storage.state.TransferBatch;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashSet;
@@ -59,6 +61,8 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.SplittableRandom;
 import java.util.function.Predicate;
+import java.util.stream.LongStream;
+import java.util.stream.Stream;
 
 /// One random history of workers that complete with follow-ups and split, in several queues on real
 /// partition loops. Commits fail, messages get lost or arrive late, owners are replaced, and queues
@@ -71,7 +75,7 @@ final class ChainHistory {
   private static final String KEEPING = "keeping";
 
   private static final String PLAIN = "plain";
-  private static final String TOPIC = "topic";
+  static final String TOPIC = "topic";
 
   /// Is deleted and created again, and has no workers.
   private static final String DOOMED = "doomed";
@@ -98,6 +102,12 @@ final class ChainHistory {
     /// A subscription's cursor is not stored with its copies.
     CURSORS_LOST,
 
+    /// A batch of copies is sent without being stored.
+    COPY_BATCHES_LOST,
+
+    /// A cursor is stored without the page that is on its way.
+    SENDING_LOST,
+
     /// The counts are not stored with the rows.
     SUMMARY_LOST
   }
@@ -114,8 +124,8 @@ final class ChainHistory {
   private final List<Held> held = new ArrayList<>();
   private final Duration keep;
 
-  /// The payloads of the kept items that a subscription selects.
-  private final Set<String> selected = new HashSet<>();
+  /// The records of the open batches of copies, each with its partition.
+  private final Set<List<Object>> copyBatches = new HashSet<>();
 
   private int names;
   private boolean damages;
@@ -159,16 +169,65 @@ final class ChainHistory {
     if (result instanceof CommitResult.Committed) {
       ledger.committed(cluster.queueOf(batch.partition().key()), batch);
       long[] kept =
-          batch.moves().stream()
-              .filter(move -> ChainRows.isKept(move.dueAt()))
-              .mapToLong(Move::to)
+          LongStream.concat(
+                  batch.moves().stream()
+                      .filter(move -> ChainRows.isKept(move.dueAt()))
+                      .mapToLong(Move::to),
+                  batch.items().stream()
+                      .filter(row -> row.head().isKept())
+                      .mapToLong(StoredItem::position))
+              .sorted()
               .toArray();
       cluster.truth.items(batch.partition(), kept).stream()
           .filter(row -> row.content().kind().equals(COPIED_KIND))
           .filter(row -> requireNonNull(row.extra().chain().ending()).isCompleted())
-          .forEach(row -> selected.add(ChainLedger.payload(row.content())));
+          .forEach(row -> ledger.select(ChainLedger.payload(row.content())));
+      countCopyBatches(batch);
     }
     return result;
+  }
+
+  private void countCopyBatches(Batch batch) {
+    PartitionKey key = batch.partition().key();
+    boolean writesCopies =
+        batch.items().stream()
+            .anyMatch(
+                row -> row.extra().chain().send() instanceof ItemChain.Send send && send.copy());
+    for (StateKey deleted : batch.state().deletes()) {
+      if (copyBatches.remove(List.of(key, deleted)) && writesCopies) {
+        ledger.copyBatchesRewritten++;
+      }
+    }
+    for (StateEntry put : batch.state().puts()) {
+      if (isCopyBatch(put)) {
+        copyBatches.add(List.of(key, put.key()));
+        ledger.copyBatches++;
+      }
+    }
+  }
+
+  private static boolean isCopyBatch(StateEntry entry) {
+    return entry.key().kind() == StateKind.TRANSFER_BATCH
+        && TransferBatch.decode(entry).copies() != null;
+  }
+
+  private StateEntry withDefect(StateEntry entry) {
+    if (defect != Defect.SENDING_LOST || entry.key().kind() != StateKind.SUBSCRIPTION_CURSOR) {
+      return entry;
+    }
+    SubscriptionCursor cursor = SubscriptionCursor.decode(entry);
+    return new SubscriptionCursor(
+            cursor.id(),
+            cursor.after(),
+            cursor.pending(),
+            cursor.copied(),
+            cursor.missed(),
+            cursor.behindSince(),
+            cursor.ended(),
+            cursor.until(),
+            cursor.skipped(),
+            null)
+        .encode();
   }
 
   private Batch withDefect(Batch batch) {
@@ -198,7 +257,11 @@ final class ChainHistory {
         batch.removedKeys(),
         batch.lowWater(),
         new StateChanges(
-            batch.state().puts().stream().filter(put -> put.key().kind() != lost).toList(),
+            batch.state().puts().stream()
+                .filter(put -> put.key().kind() != lost)
+                .filter(put -> defect != Defect.COPY_BATCHES_LOST || !isCopyBatch(put))
+                .map(this::withDefect)
+                .toList(),
             batch.state().deletes()),
         0,
         0);
@@ -259,6 +322,7 @@ final class ChainHistory {
       cluster.stepSome(cluster.partitions(KEEPING, PLAIN, TOPIC));
       ledger.check();
       checkCounts(pick(cluster.partitions(KEEPING, PLAIN, TOPIC)));
+      cluster.partitions(KEEPING, TOPIC).forEach(this::checkCopyBatches);
     }
     cluster.partitions(KEEPING, PLAIN, TOPIC).forEach(this::deleteDamagedCopies);
     finish();
@@ -374,9 +438,13 @@ final class ChainHistory {
   }
 
   private void produce(SimulatedPartition partition) {
-    partition
-        .owner()
-        .call(new AddCommand.Produce(List.of(newItem(""), newItem("")), clock.micros(), null));
+    // Only the topic always has one partition, so only its groups need no routing.
+    boolean hasGroups = partition.settings.keeping().topic() && random.nextBoolean();
+    List<AddCommand.NewItem> items =
+        Stream.generate(() -> newItem(hasGroups ? "t" + random.nextInt(3) : ""))
+            .limit(hasGroups ? 6 : 2)
+            .toList();
+    partition.owner().call(new AddCommand.Produce(items, clock.micros(), null));
   }
 
   /// @param groups what the names of the items' groups start with
@@ -530,6 +598,17 @@ final class ChainHistory {
         .isEqualTo(summary.outgoing());
   }
 
+  private void checkCopyBatches(SimulatedPartition partition) {
+    for (StateEntry entry : partition.state(StateKind.TRANSFER_BATCH)) {
+      if (isCopyBatch(entry)) {
+        assertThat(network.allNodesAreNew).as("all nodes can read a batch of copies").isTrue();
+        assertThat(partition.rows().stream().map(StoredItem::position))
+            .as("the kept rows of an open batch")
+            .containsAll(TransferBatch.decode(entry).positions());
+      }
+    }
+  }
+
   private static void checkLocations(SimulatedPartition partition) {
     List<KeyEntry> keys = partition.keys();
     for (StoredItem row : partition.rows()) {
@@ -561,13 +640,15 @@ final class ChainHistory {
             .flatMap(one -> one.state(StateKind.SUBSCRIPTION_CURSOR).stream())
             .map(SubscriptionCursor::decode)
             .toList();
-    assertThat(selected.stream().filter(ledger::wasCopied).count())
+    assertThat(ledger.selected().stream().filter(ledger::wasCopied).count())
         .as("only selected items are copied")
         .isEqualTo(ledger.copies());
     assertThat(cursors.stream().mapToLong(SubscriptionCursor::copied).sum())
         .as("the count of copies")
         .isEqualTo(ledger.copies());
-    assertThat(ledger.copies()).as("each selected item is copied").isEqualTo(selected.size());
+    assertThat(ledger.copies())
+        .as("each selected item is copied")
+        .isEqualTo(ledger.selected().size());
     for (SimulatedPartition partition : cluster.partitions(KEEPING, PLAIN, TOPIC)) {
       checkCounts(partition);
       assertThat(partition.keys())

@@ -9,9 +9,11 @@ import io.querator.storage.Batch;
 import io.querator.storage.item.ItemChain;
 import io.querator.storage.item.ItemContent;
 import io.querator.storage.item.ItemExtra;
+import io.querator.storage.item.Position;
 import io.querator.storage.item.StoredItem;
 import io.querator.storage.state.PartReport;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
@@ -49,8 +51,19 @@ final class ChainLedger {
   private final Set<List<Object>> endedSteps = new HashSet<>();
   private final Set<String> sentToDeletedQueue = new HashSet<>();
   private final List<String> problems = new ArrayList<>();
+
+  /// The payloads of the kept items that a subscription selects, each with its place in their
+  /// order.
+  private final Map<String, Integer> selected = new HashMap<>();
+
   int joinsContinued;
   int joinsRemembered;
+
+  /// How many batches of copies without outgoing rows were opened.
+  int copyBatches;
+
+  /// How many commits have written the copies of such a batch as outgoing rows.
+  int copyBatchesRewritten;
 
   static String payload(ItemContent content) {
     return new String(content.payload(), UTF_8);
@@ -72,10 +85,7 @@ final class ChainLedger {
   /// Records the items that a commit has added. This runs inside a partition loop, which would
   /// swallow an exception, so problems are reported by [#check].
   void committed(String queue, Batch batch) {
-    for (StoredItem row : batch.items()) {
-      if (!row.head().isItem()) {
-        continue;
-      }
+    for (StoredItem row : newItems(queue, batch)) {
       String payload = payload(row.content());
       ItemExtra extra = row.extra();
       if (queue.equals(ChainHistory.DEAD)) {
@@ -90,17 +100,44 @@ final class ChainLedger {
       }
       queues.add(queue);
       ItemChain.Parent parent = extra.chain().parent();
-      if (parent != null && row.head().hasGroup() && !queue.equals(ChainHistory.COPIES)) {
-        int number = Integer.parseInt(payload.substring(1));
+      if (parent != null && !extra.flow().group().isEmpty()) {
+        int number =
+            queue.equals(ChainHistory.COPIES)
+                ? selected.getOrDefault(payload, 0)
+                : Integer.parseInt(payload.substring(1));
         Integer before =
             lastInOrder.put(
                 List.of(ItemId.parse(parent.origin()).partition(), queue, extra.flow().group()),
                 number);
         if (before != null && before > number) {
-          problems.add(payload + " has arrived after i" + before);
+          problems.add(payload + " has been overtaken in " + queue);
         }
       }
     }
+  }
+
+  /// Returns the items that a commit adds, in the order of their arrival. A topic stores most of
+  /// them as kept rows at once.
+  private static List<StoredItem> newItems(String queue, Batch batch) {
+    return batch.items().stream()
+        .filter(
+            row -> row.head().isItem() || (row.head().isKept() && queue.equals(ChainHistory.TOPIC)))
+        .sorted(
+            Comparator.comparingLong(row ->
+                Position.number(
+                    row.head().isKept()
+                        ? ItemId.parse(row.extra().origin()).position()
+                        : row.position())))
+        .toList();
+  }
+
+  /// Records that a subscription must copy an item, after those that were selected before it.
+  void select(String payload) {
+    selected.putIfAbsent(payload, selected.size());
+  }
+
+  Set<String> selected() {
+    return selected.keySet();
   }
 
   void check() {

@@ -46,7 +46,11 @@ final class ChainModelTest {
             LongStream.range(0, 100)
                 .mapToObj(seed -> run(seed, ChainHistory.Defect.NONE))
                 .anyMatch(ledger ->
-                    ledger.joinsContinued > 5 && ledger.joinsRemembered > 3 && ledger.copies() > 5))
+                    ledger.joinsContinued > 5
+                        && ledger.joinsRemembered > 3
+                        && ledger.copies() > 5
+                        && ledger.copyBatches > 2
+                        && ledger.copyBatchesRewritten > 0))
         .isTrue();
   }
 
@@ -57,6 +61,8 @@ final class ChainModelTest {
     "KEPT_RESULTS_LOST,the end of an acknowledged complete",
     "LOCATIONS_LOST,the location of a moved item",
     "CURSORS_LOST,(has arrived twice in copies|the count of copies)",
+    "COPY_BATCHES_LOST,(has arrived twice in copies|the count of copies)",
+    "SENDING_LOST,(has been overtaken in copies|the kept rows of an open batch)",
     "SUMMARY_LOST,the count of (kept|outgoing) rows"
   })
   @Tag("long")

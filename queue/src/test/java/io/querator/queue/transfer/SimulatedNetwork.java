@@ -9,9 +9,11 @@ import io.querator.queue.TransferCommand;
 import io.querator.queue.cancel.CancelTargets;
 import io.querator.queue.cron.CronRun;
 import io.querator.queue.cron.RunTargets;
+import io.querator.queue.flow.affinity.Layout;
 import io.querator.queue.transfer.legacy.LegacyTransfers;
 import io.querator.storage.Faults;
 import io.querator.storage.PartitionKey;
+import io.querator.storage.item.AffinityKey;
 import io.querator.storage.item.ItemFlow;
 import io.querator.storage.state.BatchDecision;
 import io.querator.storage.state.KeyHash;
@@ -143,6 +145,20 @@ final class SimulatedNetwork implements TransferTargets, LegacyTransfers, RunTar
       return new Routing.NoSuchQueue();
     }
     return (fails() ? outdated.getOrDefault(name, queue) : queue).route(transfers, this::call);
+  }
+
+  /// Groups are routed at once only if their queue has never had another number of partitions.
+  @Override
+  public Routing routeAtOnce(String name, List<Transfer> transfers) {
+    SimulatedQueue known = queues.get(name);
+    SimulatedQueue queue = fails() ? outdated.getOrDefault(name, known) : known;
+    if (queue == null
+        || (queue.version() != Layout.FIRST
+            && transfers.stream()
+                .anyMatch(one -> !AffinityKey.of(one.item().content()).isNone()))) {
+      return new Routing.Unavailable();
+    }
+    return queue.route(transfers, Map.of());
   }
 
   @Override

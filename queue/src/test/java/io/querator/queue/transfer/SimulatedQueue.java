@@ -64,7 +64,13 @@ record SimulatedQueue(long version, int active, List<SimulatedPartition> partiti
         staying.put(key, index);
       }
     }
+    return route(transfers, staying);
+  }
 
+  /// @param staying the indexes of the partitions that still have displaced groups
+  Routing route(List<Transfer> transfers, Map<AffinityKey, Integer> staying) {
+    List<AffinityKey> keys =
+        transfers.stream().map(transfer -> AffinityKey.of(transfer.item().content())).toList();
     Map<Integer, List<Integer>> byPartition = new TreeMap<>();
     for (int item = 0; item < keys.size(); item++) {
       AffinityKey key = keys.get(item);

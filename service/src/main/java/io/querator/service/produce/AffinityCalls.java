@@ -41,6 +41,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.function.BiConsumer;
 import java.util.function.BooleanSupplier;
+import java.util.function.Function;
 import java.util.function.IntPredicate;
 import java.util.function.IntUnaryOperator;
 import java.util.function.Supplier;
@@ -159,32 +160,49 @@ public final class AffinityCalls {
   /// goes to the partition that it names, or to the first one if that partition is not active. Only
   /// a job that is resumed goes to a draining partition, which has its progress.
   public Routing route(List<Transfer> transfers, long deadline) {
+    return route(transfers, askingUntil(deadline));
+  }
+
+  /// Like [#route(List, long)], but returns [Routing.Unavailable] instead of asking a partition.
+  public Routing routeAtOnce(List<Transfer> transfers) {
+    return route(transfers, items -> resolver.findWithoutAsking(view.get(), items));
+  }
+
+  private Function<List<Sought>, Optional<Found>> askingUntil(long deadline) {
+    return items ->
+        resolver.find(view.get(), items, deadline).outcome()
+                instanceof Outcome.Done<Found>(var found)
+            ? Optional.of(found)
+            : Optional.empty();
+  }
+
+  private static Routing route(
+      List<Transfer> transfers, Function<List<Sought>, Optional<Found>> search) {
     return route(
         transfers.stream().map(transfer -> transfer.item().content()).toList(),
         item -> transfers.get(item).target().partition(),
         item -> transfers.get(item).target().resumes(),
-        deadline);
+        search);
   }
 
   /// Like [#route(List, long)], for any items.
   ///
   /// @param partitions gives the partition that an item names, by the item's index
   public Routing route(List<ItemContent> contents, IntUnaryOperator partitions, long deadline) {
-    return route(contents, partitions, _ -> false, deadline);
+    return route(contents, partitions, _ -> false, askingUntil(deadline));
   }
 
-  private Routing route(
+  private static Routing route(
       List<ItemContent> contents,
       IntUnaryOperator partitions,
       IntPredicate resumes,
-      long deadline) {
+      Function<List<Sought>, Optional<Found>> search) {
     List<Sought> items =
         IntStream.range(0, contents.size())
             .mapToObj(i -> new Sought(i, AffinityKey.of(contents.get(i)), List.of()))
             .toList();
-    View now = view.get();
-    if (!(resolver.find(now, items, deadline).outcome()
-        instanceof Outcome.Done<Found>(var found))) {
+    Found found = search.apply(items).orElse(null);
+    if (found == null) {
       return new Routing.Unavailable();
     }
     Map<PartitionSlot, List<Sought>> bySlot = new LinkedHashMap<>();
@@ -192,7 +210,7 @@ public final class AffinityCalls {
       int named = partitions.applyAsInt(item.item());
       PartitionSlot slot =
           item.affinityKey().isNone()
-              ? namedSlot(now, named, resumes.test(item.item()))
+              ? namedSlot(found.view(), named, resumes.test(item.item()))
               : found.slot(item);
       bySlot.computeIfAbsent(slot, _ -> new ArrayList<>()).add(item);
     }

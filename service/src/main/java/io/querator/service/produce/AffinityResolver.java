@@ -110,6 +110,13 @@ final class AffinityResolver {
         .toList();
   }
 
+  /// Like [#find], if no partition has to be asked.
+  Optional<Found> findWithoutAsking(View view, List<Sought> items) {
+    return items.stream().allMatch(item -> earlier(view, item.affinityKey()).isEmpty())
+        ? Optional.of(new Found(view, Map.of()))
+        : Optional.empty();
+  }
+
   /// Asks the partitions that may hold the items' affinity keys, and blocks. Asking changes
   /// nothing, so every failure is returned as [NotExecuted].
   Placed<Found> find(View view, List<Sought> items, long deadline) {

@@ -89,6 +89,12 @@ public final class TransferCalls implements TransferTargets {
   }
 
   @Override
+  public Routing routeAtOnce(String name, List<Transfer> transfers) {
+    ServedQueue queue = directory.find(name);
+    return queue == null ? new Routing.Unavailable() : queue.affinityKeys().routeAtOnce(transfers);
+  }
+
+  @Override
   public Availability availability(String name, PartitionKey anchor) {
     ServedQueue queue = directory.find(name);
     if (queue == null || queue.partition(anchor) == null) {

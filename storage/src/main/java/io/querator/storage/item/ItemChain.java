@@ -237,7 +237,7 @@ public record ItemChain(
       boolean protectsStarted) {}
 
   /// Returns the chain of a row that is sent to another partition.
-  public static ItemChain sent(@Nullable Parent parent, @Nullable Part part, Send send) {
+  public static ItemChain sent(@Nullable Parent parent, @Nullable Part part, @Nullable Send send) {
     Builder chain = new Builder();
     chain.parent = parent;
     chain.part = part;

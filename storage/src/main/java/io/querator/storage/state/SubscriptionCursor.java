@@ -19,6 +19,7 @@ import org.jspecify.annotations.Nullable;
 ///   although it has ended
 /// @param skipped the positions of the damaged rows up to `after`, which are copied after their
 ///   repair
+/// @param sending null unless batches with [TransferBatch.Copies] are open for the subscription
 public record SubscriptionCursor(
     long id,
     long after,
@@ -28,9 +29,21 @@ public record SubscriptionCursor(
     long behindSince,
     boolean ended,
     @Nullable Instant until,
-    List<Long> skipped) {
+    List<Long> skipped,
+    @Nullable Sending sending) {
+  /// The page whose copies are on their way without outgoing rows.
+  ///
+  /// @param after the position number after which the page begins
+  /// @param batches how many of the page's batches are still open
+  public record Sending(long after, int batches) {}
+
   public SubscriptionCursor {
     skipped = List.copyOf(skipped);
+  }
+
+  /// Whether some copies may not have reached their queue yet.
+  public boolean hasUndelivered() {
+    return pending != 0 || sending != null;
   }
 
   public StateKey key() {

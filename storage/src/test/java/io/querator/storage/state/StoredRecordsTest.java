@@ -4,6 +4,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
 
+import io.querator.storage.PartitionKey;
 import io.querator.storage.item.AffinityKey;
 import io.querator.storage.item.ItemFlow;
 import io.querator.storage.item.Position;
@@ -152,6 +153,30 @@ final class StoredRecordsTest {
         .isEqualTo(new KeyEntry(HASH, KeyEntry.KEPT, REQUEST, 0, 0));
     assertThat(ReleaseRecord.encode(0x1_0000_0007L, 2))
         .isEqualTo(new KeyEntry(release, KeyEntry.KEPT, release, 0x1_0000_0007L, 2));
+  }
+
+  @Test
+  void storesABatchOfCopiesAndItsCursor() {
+    TransferBatch batch =
+        new TransferBatch(
+            TransferSource.OUTGOING,
+            "mail",
+            new PartitionKey(1),
+            new BatchId(2, 3),
+            List.of(4L),
+            new TransferBatch.Copies(5, 6));
+    SubscriptionCursor cursor =
+        new SubscriptionCursor(
+            5, 9, 0, 0, 0, 0, false, null, List.of(), new SubscriptionCursor.Sending(7, 1));
+
+    assertThat(batch.encode().value())
+        .asString(UTF_8)
+        .contains("\"copies\":{\"subscription\":5,\"anchor\":6}");
+    assertThat(cursor.encode().value())
+        .asString(UTF_8)
+        .contains("\"sending\":{\"after\":7,\"batches\":1}");
+    assertThat(TransferBatch.decode(batch.encode())).isEqualTo(batch);
+    assertThat(SubscriptionCursor.decode(cursor.encode())).isEqualTo(cursor);
   }
 
   @Test

@@ -418,6 +418,8 @@ abstract class DamagedRowsContract {
     String first = calls.produce(queue, "first");
     process(queue, "first");
     String copy = calls.lease(target).item().getId();
+    // The commit that closes the batch writes the cursor again.
+    patiently().until(() -> calls.figures(queue).getOutgoing() == 0);
     String damaged = kind == StateKind.TRANSFER_RECEIPT ? target : queue;
     Cell record = state(kind == StateKind.TRANSFER_RECEIPT ? copy : first, kind);
     byte[] original = damage(record);
