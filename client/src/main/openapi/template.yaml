@@ -1,7 +1,7 @@
 # The hand-written parts of openapi.yaml. After a change, run bin/generate-api.
 #
-# Everything except `calls` is copied unchanged. The generator adds a schema for each message of querator.proto, and a
-# path for each constant of Call, from its entry under `calls`:
+# Everything except `calls` is copied. The generator adds the default response to each operation, a schema for each message of
+# querator.proto, and a path for each constant of Call, from its entry under `calls`:
 #
 #   tag, summary  Required.
 #   description   Optional.
@@ -59,6 +59,9 @@ info:
     **Errors** are returned as a `Reply` whose `code` equals the HTTP status. Status 454 means that the client should send the same
     request again; `details.outcome` says whether the request may already have taken effect. `x-messages` lists the error messages
     of a call in the order of its checks, with `<x>` as a placeholder.
+security:
+  - ApiKey: []
+  - {}
 servers:
   - url: http://localhost:2319
 tags:
@@ -1838,9 +1841,6 @@ paths:
             application/protobuf:
               schema: {$ref: '#/components/schemas/Protobuf'}
               x-protobuf-message: querator.QueueBacklog
-        '400': {$ref: '#/components/responses/Refused'}
-        '403': {$ref: '#/components/responses/Forbidden'}
-        '454': {$ref: '#/components/responses/Retry'}
   /v1/events/{queue_name}:
     post:
       tags: [push]
@@ -1865,8 +1865,6 @@ paths:
             schema: {type: string, format: binary}
       responses:
         '202': {description: The event is stored.}
-        '400': {$ref: '#/components/responses/Refused'}
-        '403': {$ref: '#/components/responses/Forbidden'}
         '404': {description: The queue does not exist.}
         '413': {description: The body is larger than `http.produce-body-max`.}
         '415': {description: 'The request is a batch, is compressed, or has another event format than JSON.'}
@@ -2005,6 +2003,11 @@ paths:
             application/yaml:
               schema: {type: string}
 components:
+  securitySchemes:
+    ApiKey:
+      type: http
+      scheme: bearer
+      description: An API key. A node needs none while authentication is off.
   parameters:
     Accept:
       name: Accept
@@ -2041,8 +2044,21 @@ components:
         application/protobuf:
           schema: {$ref: '#/components/schemas/Protobuf'}
           x-protobuf-message: querator.Reply
-    Refused:
-      description: Bad Request. The request is invalid, or refers to something that does not exist or is in the wrong state.
+    Error:
+      description: |
+        An error, whose `code` equals the HTTP status. It is in Protobuf if a successful response would have been.
+
+        * 400: The request is invalid, or refers to something that does not exist or is in the wrong state.
+        * 401: The API key is malformed, unknown or expired.
+        * 403: The caller lacks the permission in `details.permission`, a browser sent the request for a page of another
+          site, or the request used a host name that the node does not accept.
+        * 453: A namespace does not exist, or the queue or the service is shutting down. A node that is leaving a running
+          cluster returns 454 instead.
+        * 454: The client can send the same request again. `details.outcome` is `not-executed`, or `unknown` if the request
+          may have taken effect.
+        * 455: The body cannot be decoded, or its `Content-Type`, `Content-Encoding` or `Accept` is not supported.
+        * 500: This is a bug in the server. The cause is only in the server's log.
+        * 501: The path is unknown.
       content:
         application/json:
           schema: {$ref: '#/components/schemas/Reply'}
@@ -2051,102 +2067,30 @@ components:
               value: {"code": 400, "code_text": "Bad Request", "message": "queue does not exist; no such queue named 'email'", "details": {"reason": "no-queue"}}
             not-leased:
               value: {"code": 400, "code_text": "Bad Request", "message": "item(s) cannot be completed; '38j2WTwJsQKcKBGiDlBIgMHJnMb' is not marked as leased", "details": {"reason": "not-leased", "ids": "38j2WTwJsQKcKBGiDlBIgMHJnMb"}}
-        application/protobuf:
-          schema: {$ref: '#/components/schemas/Protobuf'}
-          x-protobuf-message: querator.Reply
-    Unauthorized:
-      description: Unauthorized. The API key is malformed, unknown or expired.
-      content:
-        application/json:
-          schema: {$ref: '#/components/schemas/Reply'}
-          examples:
             no-key:
               value: {"code": 401, "code_text": "Unauthorized", "message": "api key is invalid", "details": {"reason": "malformed-key"}}
-        application/protobuf:
-          schema: {$ref: '#/components/schemas/Protobuf'}
-          x-protobuf-message: querator.Reply
-    Forbidden:
-      description: |
-        Forbidden. The caller lacks the permission in `details.permission`, a browser sent the request for a page of another
-        site, or the request used a host name that the node does not accept.
-      content:
-        application/json:
-          schema: {$ref: '#/components/schemas/Reply'}
-          examples:
             no-permission:
               value: {"code": 403, "code_text": "Forbidden", "message": "access denied", "details": {"reason": "no-permission", "permission": "queue.lease", "caller": "anonymous"}}
             another-site:
               value: {"code": 403, "code_text": "Forbidden", "message": "access denied; the request comes from another site", "details": {"reason": "foreign-site"}}
             another-name:
               value: {"code": 403, "code_text": "Forbidden", "message": "access denied; 'evil.example' is not a name of this node, see access.hosts", "details": {"reason": "foreign-host"}}
-        application/protobuf:
-          schema: {$ref: '#/components/schemas/Protobuf'}
-          x-protobuf-message: querator.Reply
-    Failed:
-      description: |
-        Request Failed. A namespace does not exist, or the queue or the service is shutting down. A node that is leaving a
-        running cluster returns 454 instead.
-      content:
-        application/json:
-          schema: {$ref: '#/components/schemas/Reply'}
-          examples:
             shutting-down:
               value: {"code": 453, "code_text": "Request Failed", "message": "queue is shutting down"}
             no-namespace:
               value: {"code": 453, "code_text": "Request Failed", "message": "namespace does not exist; 'eu' was not found"}
-        application/protobuf:
-          schema: {$ref: '#/components/schemas/Protobuf'}
-          x-protobuf-message: querator.Reply
-    Retry:
-      description: |
-        Retry Request. The client can send the same request again. `details.outcome` is `not-executed`, or `unknown` if the
-        request may have taken effect.
-      content:
-        application/json:
-          schema: {$ref: '#/components/schemas/Reply'}
-          examples:
             nothing-there:
               value: {"code": 454, "code_text": "Retry Request", "message": "request timeout; no items are in the queue, try again", "details": {"outcome": "not-executed"}}
             shutting-down:
               value: {"code": 454, "code_text": "Retry Request", "message": "service is shutting down", "details": {"outcome": "not-executed"}}
             overloaded:
               value: {"code": 454, "code_text": "Retry Request", "message": "queue is overloaded; try again later", "details": {"outcome": "not-executed"}}
-        application/protobuf:
-          schema: {$ref: '#/components/schemas/Protobuf'}
-          x-protobuf-message: querator.Reply
-    NotUnderstood:
-      description: Client Content Error. The body, its content type or the `Accept` header is not understood.
-      content:
-        application/json:
-          schema: {$ref: '#/components/schemas/Reply'}
-          examples:
             unknown-field:
               value: {"code": 455, "code_text": "Client Content Error", "message": "proto: (line 1:2): unknown field \"queue\""}
-        application/protobuf:
-          schema: {$ref: '#/components/schemas/Protobuf'}
-          x-protobuf-message: querator.Reply
-    InternalError:
-      description: Internal Service Error. This is a bug in the server; the cause is only in the server's log.
-      content:
-        application/json:
-          schema: {$ref: '#/components/schemas/Reply'}
-          examples:
             always:
               value: {"code": 500, "code_text": "Internal Service Error", "message": "Internal Error"}
-        application/protobuf:
-          schema: {$ref: '#/components/schemas/Protobuf'}
-          x-protobuf-message: querator.Reply
-    NotImplemented:
-      description: Not Implemented. The path is unknown.
-      content:
-        application/json:
-          schema: {$ref: '#/components/schemas/Reply'}
-          examples:
             unknown-path:
               value: {"code": 501, "code_text": "Not Implemented", "message": "no such method; /v1/queue.peek"}
-        application/protobuf:
-          schema: {$ref: '#/components/schemas/Protobuf'}
-          x-protobuf-message: querator.Reply
     Health:
       description: The health of the databases. The HTTP status is 200 unless `status` is `fail`.
       content:

@@ -48,6 +48,9 @@ info:
     **Errors** are returned as a `Reply` whose `code` equals the HTTP status. Status 454 means that the client should send the same
     request again; `details.outcome` says whether the request may already have taken effect. `x-messages` lists the error messages
     of a call in the order of its checks, with `<x>` as a placeholder.
+security:
+  - ApiKey: []
+  - {}
 servers:
   - url: http://localhost:2319
 tags:
@@ -99,13 +102,7 @@ paths:
             x-protobuf-message: querator.QueueProduceRequest
       responses:
         '200': {$ref: '#/components/responses/Done'}
-        '400': {$ref: '#/components/responses/Refused'}
-        '401': {$ref: '#/components/responses/Unauthorized'}
-        '403': {$ref: '#/components/responses/Forbidden'}
-        '453': {$ref: '#/components/responses/Failed'}
-        '454': {$ref: '#/components/responses/Retry'}
-        '455': {$ref: '#/components/responses/NotUnderstood'}
-        '500': {$ref: '#/components/responses/InternalError'}
+        default: {$ref: '#/components/responses/Error'}
       x-messages:
         - $ref: '#/components/x-messages/transport'
         - 400 queue_name is invalid; an item can name its queue only in 'then' and 'parts'
@@ -168,13 +165,7 @@ paths:
             application/protobuf:
               schema: {$ref: '#/components/schemas/Protobuf'}
               x-protobuf-message: querator.QueueLeaseResponse
-        '400': {$ref: '#/components/responses/Refused'}
-        '401': {$ref: '#/components/responses/Unauthorized'}
-        '403': {$ref: '#/components/responses/Forbidden'}
-        '453': {$ref: '#/components/responses/Failed'}
-        '454': {$ref: '#/components/responses/Retry'}
-        '455': {$ref: '#/components/responses/NotUnderstood'}
-        '500': {$ref: '#/components/responses/InternalError'}
+        default: {$ref: '#/components/responses/Error'}
       x-messages:
         - $ref: '#/components/x-messages/transport'
         - 400 payload_as is invalid; must be 'bytes', 'utf8' or 'json'
@@ -224,13 +215,7 @@ paths:
             x-protobuf-message: querator.QueueCompleteRequest
       responses:
         '200': {$ref: '#/components/responses/Done'}
-        '400': {$ref: '#/components/responses/Refused'}
-        '401': {$ref: '#/components/responses/Unauthorized'}
-        '403': {$ref: '#/components/responses/Forbidden'}
-        '453': {$ref: '#/components/responses/Failed'}
-        '454': {$ref: '#/components/responses/Retry'}
-        '455': {$ref: '#/components/responses/NotUnderstood'}
-        '500': {$ref: '#/components/responses/InternalError'}
+        default: {$ref: '#/components/responses/Error'}
       x-messages:
         - $ref: '#/components/x-messages/transport'
         - 400 done is invalid; '<id>' is listed twice
@@ -284,13 +269,7 @@ paths:
             x-protobuf-message: querator.QueueRetryRequest
       responses:
         '200': {$ref: '#/components/responses/Done'}
-        '400': {$ref: '#/components/responses/Refused'}
-        '401': {$ref: '#/components/responses/Unauthorized'}
-        '403': {$ref: '#/components/responses/Forbidden'}
-        '453': {$ref: '#/components/responses/Failed'}
-        '454': {$ref: '#/components/responses/Retry'}
-        '455': {$ref: '#/components/responses/NotUnderstood'}
-        '500': {$ref: '#/components/responses/InternalError'}
+        default: {$ref: '#/components/responses/Error'}
       x-messages:
         - $ref: '#/components/x-messages/transport'
         - $ref: '#/components/x-messages/queueName'
@@ -348,13 +327,7 @@ paths:
             application/protobuf:
               schema: {$ref: '#/components/schemas/Protobuf'}
               x-protobuf-message: querator.QueueExtendResponse
-        '400': {$ref: '#/components/responses/Refused'}
-        '401': {$ref: '#/components/responses/Unauthorized'}
-        '403': {$ref: '#/components/responses/Forbidden'}
-        '453': {$ref: '#/components/responses/Failed'}
-        '454': {$ref: '#/components/responses/Retry'}
-        '455': {$ref: '#/components/responses/NotUnderstood'}
-        '500': {$ref: '#/components/responses/InternalError'}
+        default: {$ref: '#/components/responses/Error'}
       x-messages:
         - $ref: '#/components/x-messages/transport'
         - 400 progress is invalid; cannot be greater than '256' bytes
@@ -399,13 +372,7 @@ paths:
             x-protobuf-message: querator.QueueReleaseRequest
       responses:
         '200': {$ref: '#/components/responses/Done'}
-        '400': {$ref: '#/components/responses/Refused'}
-        '401': {$ref: '#/components/responses/Unauthorized'}
-        '403': {$ref: '#/components/responses/Forbidden'}
-        '453': {$ref: '#/components/responses/Failed'}
-        '454': {$ref: '#/components/responses/Retry'}
-        '455': {$ref: '#/components/responses/NotUnderstood'}
-        '500': {$ref: '#/components/responses/InternalError'}
+        default: {$ref: '#/components/responses/Error'}
       x-messages:
         - $ref: '#/components/x-messages/transport'
         - $ref: '#/components/x-messages/queueName'
@@ -465,13 +432,7 @@ paths:
             application/protobuf:
               schema: {$ref: '#/components/schemas/Protobuf'}
               x-protobuf-message: querator.QueueLeaseResponse
-        '400': {$ref: '#/components/responses/Refused'}
-        '401': {$ref: '#/components/responses/Unauthorized'}
-        '403': {$ref: '#/components/responses/Forbidden'}
-        '453': {$ref: '#/components/responses/Failed'}
-        '454': {$ref: '#/components/responses/Retry'}
-        '455': {$ref: '#/components/responses/NotUnderstood'}
-        '500': {$ref: '#/components/responses/InternalError'}
+        default: {$ref: '#/components/responses/Error'}
       x-messages:
         - $ref: '#/components/x-messages/transport'
         - 400 payload_as is invalid; must be 'bytes', 'utf8' or 'json'
@@ -538,13 +499,7 @@ paths:
             x-protobuf-message: querator.QueueSplitRequest
       responses:
         '200': {$ref: '#/components/responses/Done'}
-        '400': {$ref: '#/components/responses/Refused'}
-        '401': {$ref: '#/components/responses/Unauthorized'}
-        '403': {$ref: '#/components/responses/Forbidden'}
-        '453': {$ref: '#/components/responses/Failed'}
-        '454': {$ref: '#/components/responses/Retry'}
-        '455': {$ref: '#/components/responses/NotUnderstood'}
-        '500': {$ref: '#/components/responses/InternalError'}
+        default: {$ref: '#/components/responses/Error'}
       x-messages:
         - $ref: '#/components/x-messages/transport'
         - $ref: '#/components/x-messages/queueName'
@@ -622,13 +577,7 @@ paths:
             application/protobuf:
               schema: {$ref: '#/components/schemas/Protobuf'}
               x-protobuf-message: querator.QueuePartsResponse
-        '400': {$ref: '#/components/responses/Refused'}
-        '401': {$ref: '#/components/responses/Unauthorized'}
-        '403': {$ref: '#/components/responses/Forbidden'}
-        '453': {$ref: '#/components/responses/Failed'}
-        '454': {$ref: '#/components/responses/Retry'}
-        '455': {$ref: '#/components/responses/NotUnderstood'}
-        '500': {$ref: '#/components/responses/InternalError'}
+        default: {$ref: '#/components/responses/Error'}
       x-messages:
         - $ref: '#/components/x-messages/transport'
         - $ref: '#/components/x-messages/queueName'
@@ -675,13 +624,7 @@ paths:
             application/protobuf:
               schema: {$ref: '#/components/schemas/Protobuf'}
               x-protobuf-message: querator.QueueItem
-        '400': {$ref: '#/components/responses/Refused'}
-        '401': {$ref: '#/components/responses/Unauthorized'}
-        '403': {$ref: '#/components/responses/Forbidden'}
-        '453': {$ref: '#/components/responses/Failed'}
-        '454': {$ref: '#/components/responses/Retry'}
-        '455': {$ref: '#/components/responses/NotUnderstood'}
-        '500': {$ref: '#/components/responses/InternalError'}
+        default: {$ref: '#/components/responses/Error'}
       x-messages:
         - $ref: '#/components/x-messages/transport'
         - 400 after_outbox is invalid; it needs 'alias', because an outbox row has no id yet
@@ -734,13 +677,7 @@ paths:
             application/protobuf:
               schema: {$ref: '#/components/schemas/Protobuf'}
               x-protobuf-message: querator.QueueCancelResponse
-        '400': {$ref: '#/components/responses/Refused'}
-        '401': {$ref: '#/components/responses/Unauthorized'}
-        '403': {$ref: '#/components/responses/Forbidden'}
-        '453': {$ref: '#/components/responses/Failed'}
-        '454': {$ref: '#/components/responses/Retry'}
-        '455': {$ref: '#/components/responses/NotUnderstood'}
-        '500': {$ref: '#/components/responses/InternalError'}
+        default: {$ref: '#/components/responses/Error'}
       x-messages:
         - $ref: '#/components/x-messages/transport'
         - 400 cancel_parts is invalid; set keep on '<q>'
@@ -796,13 +733,7 @@ paths:
             application/protobuf:
               schema: {$ref: '#/components/schemas/Protobuf'}
               x-protobuf-message: querator.Checkpoint
-        '400': {$ref: '#/components/responses/Refused'}
-        '401': {$ref: '#/components/responses/Unauthorized'}
-        '403': {$ref: '#/components/responses/Forbidden'}
-        '453': {$ref: '#/components/responses/Failed'}
-        '454': {$ref: '#/components/responses/Retry'}
-        '455': {$ref: '#/components/responses/NotUnderstood'}
-        '500': {$ref: '#/components/responses/InternalError'}
+        default: {$ref: '#/components/responses/Error'}
       x-messages:
         - $ref: '#/components/x-messages/transport'
         - $ref: '#/components/x-messages/queueName'
@@ -866,13 +797,7 @@ paths:
             application/protobuf:
               schema: {$ref: '#/components/schemas/Protobuf'}
               x-protobuf-message: querator.QueueCheckpointBatchResponse
-        '400': {$ref: '#/components/responses/Refused'}
-        '401': {$ref: '#/components/responses/Unauthorized'}
-        '403': {$ref: '#/components/responses/Forbidden'}
-        '453': {$ref: '#/components/responses/Failed'}
-        '454': {$ref: '#/components/responses/Retry'}
-        '455': {$ref: '#/components/responses/NotUnderstood'}
-        '500': {$ref: '#/components/responses/InternalError'}
+        default: {$ref: '#/components/responses/Error'}
       x-messages:
         - $ref: '#/components/x-messages/transport'
         - $ref: '#/components/x-messages/queueName'
@@ -919,13 +844,7 @@ paths:
             application/protobuf:
               schema: {$ref: '#/components/schemas/Protobuf'}
               x-protobuf-message: querator.Checkpoint
-        '400': {$ref: '#/components/responses/Refused'}
-        '401': {$ref: '#/components/responses/Unauthorized'}
-        '403': {$ref: '#/components/responses/Forbidden'}
-        '453': {$ref: '#/components/responses/Failed'}
-        '454': {$ref: '#/components/responses/Retry'}
-        '455': {$ref: '#/components/responses/NotUnderstood'}
-        '500': {$ref: '#/components/responses/InternalError'}
+        default: {$ref: '#/components/responses/Error'}
       x-messages:
         - $ref: '#/components/x-messages/transport'
         - 400 after_outbox is invalid; it needs 'alias', because an outbox row has no id yet
@@ -984,13 +903,7 @@ paths:
             application/protobuf:
               schema: {$ref: '#/components/schemas/Protobuf'}
               x-protobuf-message: querator.QueueCheckpointsResponse
-        '400': {$ref: '#/components/responses/Refused'}
-        '401': {$ref: '#/components/responses/Unauthorized'}
-        '403': {$ref: '#/components/responses/Forbidden'}
-        '453': {$ref: '#/components/responses/Failed'}
-        '454': {$ref: '#/components/responses/Retry'}
-        '455': {$ref: '#/components/responses/NotUnderstood'}
-        '500': {$ref: '#/components/responses/InternalError'}
+        default: {$ref: '#/components/responses/Error'}
       x-messages:
         - $ref: '#/components/x-messages/transport'
         - $ref: '#/components/x-messages/queueName'
@@ -1028,13 +941,7 @@ paths:
             x-protobuf-message: querator.Subscription
       responses:
         '200': {$ref: '#/components/responses/Done'}
-        '400': {$ref: '#/components/responses/Refused'}
-        '401': {$ref: '#/components/responses/Unauthorized'}
-        '403': {$ref: '#/components/responses/Forbidden'}
-        '453': {$ref: '#/components/responses/Failed'}
-        '454': {$ref: '#/components/responses/Retry'}
-        '455': {$ref: '#/components/responses/NotUnderstood'}
-        '500': {$ref: '#/components/responses/InternalError'}
+        default: {$ref: '#/components/responses/Error'}
       x-messages:
         - $ref: '#/components/x-messages/transport'
         - $ref: '#/components/x-messages/queueName'
@@ -1090,13 +997,7 @@ paths:
             application/protobuf:
               schema: {$ref: '#/components/schemas/Protobuf'}
               x-protobuf-message: querator.SubscriptionsListResponse
-        '400': {$ref: '#/components/responses/Refused'}
-        '401': {$ref: '#/components/responses/Unauthorized'}
-        '403': {$ref: '#/components/responses/Forbidden'}
-        '453': {$ref: '#/components/responses/Failed'}
-        '454': {$ref: '#/components/responses/Retry'}
-        '455': {$ref: '#/components/responses/NotUnderstood'}
-        '500': {$ref: '#/components/responses/InternalError'}
+        default: {$ref: '#/components/responses/Error'}
       x-messages:
         - $ref: '#/components/x-messages/transport'
         - $ref: '#/components/x-messages/queueName'
@@ -1125,13 +1026,7 @@ paths:
             x-protobuf-message: querator.SubscriptionsDeleteRequest
       responses:
         '200': {$ref: '#/components/responses/Done'}
-        '400': {$ref: '#/components/responses/Refused'}
-        '401': {$ref: '#/components/responses/Unauthorized'}
-        '403': {$ref: '#/components/responses/Forbidden'}
-        '453': {$ref: '#/components/responses/Failed'}
-        '454': {$ref: '#/components/responses/Retry'}
-        '455': {$ref: '#/components/responses/NotUnderstood'}
-        '500': {$ref: '#/components/responses/InternalError'}
+        default: {$ref: '#/components/responses/Error'}
       x-messages:
         - $ref: '#/components/x-messages/transport'
         - $ref: '#/components/x-messages/queueName'
@@ -1160,13 +1055,7 @@ paths:
             x-protobuf-message: querator.QueuePauseRequest
       responses:
         '200': {$ref: '#/components/responses/Done'}
-        '400': {$ref: '#/components/responses/Refused'}
-        '401': {$ref: '#/components/responses/Unauthorized'}
-        '403': {$ref: '#/components/responses/Forbidden'}
-        '453': {$ref: '#/components/responses/Failed'}
-        '454': {$ref: '#/components/responses/Retry'}
-        '455': {$ref: '#/components/responses/NotUnderstood'}
-        '500': {$ref: '#/components/responses/InternalError'}
+        default: {$ref: '#/components/responses/Error'}
       x-messages:
         - $ref: '#/components/x-messages/transport'
         - $ref: '#/components/x-messages/queueName'
@@ -1196,13 +1085,7 @@ paths:
             x-protobuf-message: querator.QueueResumeRequest
       responses:
         '200': {$ref: '#/components/responses/Done'}
-        '400': {$ref: '#/components/responses/Refused'}
-        '401': {$ref: '#/components/responses/Unauthorized'}
-        '403': {$ref: '#/components/responses/Forbidden'}
-        '453': {$ref: '#/components/responses/Failed'}
-        '454': {$ref: '#/components/responses/Retry'}
-        '455': {$ref: '#/components/responses/NotUnderstood'}
-        '500': {$ref: '#/components/responses/InternalError'}
+        default: {$ref: '#/components/responses/Error'}
       x-messages:
         - $ref: '#/components/x-messages/transport'
         - $ref: '#/components/x-messages/queueName'
@@ -1250,13 +1133,7 @@ paths:
             application/protobuf:
               schema: {$ref: '#/components/schemas/Protobuf'}
               x-protobuf-message: querator.QueueRedriveResponse
-        '400': {$ref: '#/components/responses/Refused'}
-        '401': {$ref: '#/components/responses/Unauthorized'}
-        '403': {$ref: '#/components/responses/Forbidden'}
-        '453': {$ref: '#/components/responses/Failed'}
-        '454': {$ref: '#/components/responses/Retry'}
-        '455': {$ref: '#/components/responses/NotUnderstood'}
-        '500': {$ref: '#/components/responses/InternalError'}
+        default: {$ref: '#/components/responses/Error'}
       x-messages:
         - $ref: '#/components/x-messages/transport'
         - 400 rerun_step is invalid; <text>
@@ -1315,13 +1192,7 @@ paths:
             application/protobuf:
               schema: {$ref: '#/components/schemas/Protobuf'}
               x-protobuf-message: querator.RedrivesListResponse
-        '400': {$ref: '#/components/responses/Refused'}
-        '401': {$ref: '#/components/responses/Unauthorized'}
-        '403': {$ref: '#/components/responses/Forbidden'}
-        '453': {$ref: '#/components/responses/Failed'}
-        '454': {$ref: '#/components/responses/Retry'}
-        '455': {$ref: '#/components/responses/NotUnderstood'}
-        '500': {$ref: '#/components/responses/InternalError'}
+        default: {$ref: '#/components/responses/Error'}
       x-messages:
         - $ref: '#/components/x-messages/transport'
         - $ref: '#/components/x-messages/queueName'
@@ -1349,13 +1220,7 @@ paths:
             x-protobuf-message: querator.RedrivesStopRequest
       responses:
         '200': {$ref: '#/components/responses/Done'}
-        '400': {$ref: '#/components/responses/Refused'}
-        '401': {$ref: '#/components/responses/Unauthorized'}
-        '403': {$ref: '#/components/responses/Forbidden'}
-        '453': {$ref: '#/components/responses/Failed'}
-        '454': {$ref: '#/components/responses/Retry'}
-        '455': {$ref: '#/components/responses/NotUnderstood'}
-        '500': {$ref: '#/components/responses/InternalError'}
+        default: {$ref: '#/components/responses/Error'}
       x-messages:
         - $ref: '#/components/x-messages/transport'
         - $ref: '#/components/x-messages/queueName'
@@ -1394,13 +1259,7 @@ paths:
             application/protobuf:
               schema: {$ref: '#/components/schemas/Protobuf'}
               x-protobuf-message: querator.Schedule
-        '400': {$ref: '#/components/responses/Refused'}
-        '401': {$ref: '#/components/responses/Unauthorized'}
-        '403': {$ref: '#/components/responses/Forbidden'}
-        '453': {$ref: '#/components/responses/Failed'}
-        '454': {$ref: '#/components/responses/Retry'}
-        '455': {$ref: '#/components/responses/NotUnderstood'}
-        '500': {$ref: '#/components/responses/InternalError'}
+        default: {$ref: '#/components/responses/Error'}
       x-messages:
         - $ref: '#/components/x-messages/transport'
         - 400 schedule does not exist; no such schedule named '<n>'
@@ -1477,13 +1336,7 @@ paths:
             application/protobuf:
               schema: {$ref: '#/components/schemas/Protobuf'}
               x-protobuf-message: querator.SchedulesListResponse
-        '400': {$ref: '#/components/responses/Refused'}
-        '401': {$ref: '#/components/responses/Unauthorized'}
-        '403': {$ref: '#/components/responses/Forbidden'}
-        '453': {$ref: '#/components/responses/Failed'}
-        '454': {$ref: '#/components/responses/Retry'}
-        '455': {$ref: '#/components/responses/NotUnderstood'}
-        '500': {$ref: '#/components/responses/InternalError'}
+        default: {$ref: '#/components/responses/Error'}
       x-messages:
         - $ref: '#/components/x-messages/transport'
         - $ref: '#/components/x-messages/queueName'
@@ -1513,13 +1366,7 @@ paths:
             x-protobuf-message: querator.ScheduleRequest
       responses:
         '200': {$ref: '#/components/responses/Done'}
-        '400': {$ref: '#/components/responses/Refused'}
-        '401': {$ref: '#/components/responses/Unauthorized'}
-        '403': {$ref: '#/components/responses/Forbidden'}
-        '453': {$ref: '#/components/responses/Failed'}
-        '454': {$ref: '#/components/responses/Retry'}
-        '455': {$ref: '#/components/responses/NotUnderstood'}
-        '500': {$ref: '#/components/responses/InternalError'}
+        default: {$ref: '#/components/responses/Error'}
       x-messages:
         - $ref: '#/components/x-messages/transport'
         - $ref: '#/components/x-messages/queueName'
@@ -1562,13 +1409,7 @@ paths:
             application/protobuf:
               schema: {$ref: '#/components/schemas/Protobuf'}
               x-protobuf-message: querator.SchedulesRunResponse
-        '400': {$ref: '#/components/responses/Refused'}
-        '401': {$ref: '#/components/responses/Unauthorized'}
-        '403': {$ref: '#/components/responses/Forbidden'}
-        '453': {$ref: '#/components/responses/Failed'}
-        '454': {$ref: '#/components/responses/Retry'}
-        '455': {$ref: '#/components/responses/NotUnderstood'}
-        '500': {$ref: '#/components/responses/InternalError'}
+        default: {$ref: '#/components/responses/Error'}
       x-messages:
         - $ref: '#/components/x-messages/transport'
         - $ref: '#/components/x-messages/queueName'
@@ -1620,13 +1461,7 @@ paths:
             application/protobuf:
               schema: {$ref: '#/components/schemas/Protobuf'}
               x-protobuf-message: querator.Push
-        '400': {$ref: '#/components/responses/Refused'}
-        '401': {$ref: '#/components/responses/Unauthorized'}
-        '403': {$ref: '#/components/responses/Forbidden'}
-        '453': {$ref: '#/components/responses/Failed'}
-        '454': {$ref: '#/components/responses/Retry'}
-        '455': {$ref: '#/components/responses/NotUnderstood'}
-        '500': {$ref: '#/components/responses/InternalError'}
+        default: {$ref: '#/components/responses/Error'}
       x-messages:
         - $ref: '#/components/x-messages/transport'
         - $ref: '#/components/x-messages/queueName'
@@ -1669,13 +1504,7 @@ paths:
             x-protobuf-message: querator.PushDeleteRequest
       responses:
         '200': {$ref: '#/components/responses/Done'}
-        '400': {$ref: '#/components/responses/Refused'}
-        '401': {$ref: '#/components/responses/Unauthorized'}
-        '403': {$ref: '#/components/responses/Forbidden'}
-        '453': {$ref: '#/components/responses/Failed'}
-        '454': {$ref: '#/components/responses/Retry'}
-        '455': {$ref: '#/components/responses/NotUnderstood'}
-        '500': {$ref: '#/components/responses/InternalError'}
+        default: {$ref: '#/components/responses/Error'}
       x-messages:
         - $ref: '#/components/x-messages/transport'
         - $ref: '#/components/x-messages/queueName'
@@ -1716,13 +1545,7 @@ paths:
             application/protobuf:
               schema: {$ref: '#/components/schemas/Protobuf'}
               x-protobuf-message: querator.DeadOverviewResponse
-        '400': {$ref: '#/components/responses/Refused'}
-        '401': {$ref: '#/components/responses/Unauthorized'}
-        '403': {$ref: '#/components/responses/Forbidden'}
-        '453': {$ref: '#/components/responses/Failed'}
-        '454': {$ref: '#/components/responses/Retry'}
-        '455': {$ref: '#/components/responses/NotUnderstood'}
-        '500': {$ref: '#/components/responses/InternalError'}
+        default: {$ref: '#/components/responses/Error'}
       x-messages:
         - $ref: '#/components/x-messages/transport'
         - $ref: '#/components/x-messages/queueName'
@@ -1754,13 +1577,7 @@ paths:
             x-protobuf-message: querator.QueueClearRequest
       responses:
         '200': {$ref: '#/components/responses/Done'}
-        '400': {$ref: '#/components/responses/Refused'}
-        '401': {$ref: '#/components/responses/Unauthorized'}
-        '403': {$ref: '#/components/responses/Forbidden'}
-        '453': {$ref: '#/components/responses/Failed'}
-        '454': {$ref: '#/components/responses/Retry'}
-        '455': {$ref: '#/components/responses/NotUnderstood'}
-        '500': {$ref: '#/components/responses/InternalError'}
+        default: {$ref: '#/components/responses/Error'}
       x-messages:
         - $ref: '#/components/x-messages/transport'
         - $ref: '#/components/x-messages/queueName'
@@ -1795,13 +1612,7 @@ paths:
             x-protobuf-message: querator.QueueReloadRequest
       responses:
         '200': {$ref: '#/components/responses/Done'}
-        '400': {$ref: '#/components/responses/Refused'}
-        '401': {$ref: '#/components/responses/Unauthorized'}
-        '403': {$ref: '#/components/responses/Forbidden'}
-        '453': {$ref: '#/components/responses/Failed'}
-        '454': {$ref: '#/components/responses/Retry'}
-        '455': {$ref: '#/components/responses/NotUnderstood'}
-        '500': {$ref: '#/components/responses/InternalError'}
+        default: {$ref: '#/components/responses/Error'}
       x-messages:
         - $ref: '#/components/x-messages/transport'
         - $ref: '#/components/x-messages/queueName'
@@ -1840,13 +1651,7 @@ paths:
             application/protobuf:
               schema: {$ref: '#/components/schemas/Protobuf'}
               x-protobuf-message: querator.QueueStatsResponse
-        '400': {$ref: '#/components/responses/Refused'}
-        '401': {$ref: '#/components/responses/Unauthorized'}
-        '403': {$ref: '#/components/responses/Forbidden'}
-        '453': {$ref: '#/components/responses/Failed'}
-        '454': {$ref: '#/components/responses/Retry'}
-        '455': {$ref: '#/components/responses/NotUnderstood'}
-        '500': {$ref: '#/components/responses/InternalError'}
+        default: {$ref: '#/components/responses/Error'}
       x-messages:
         - $ref: '#/components/x-messages/transport'
         - $ref: '#/components/x-messages/queueName'
@@ -1891,13 +1696,7 @@ paths:
             application/protobuf:
               schema: {$ref: '#/components/schemas/Protobuf'}
               x-protobuf-message: querator.QueueExplainResponse
-        '400': {$ref: '#/components/responses/Refused'}
-        '401': {$ref: '#/components/responses/Unauthorized'}
-        '403': {$ref: '#/components/responses/Forbidden'}
-        '453': {$ref: '#/components/responses/Failed'}
-        '454': {$ref: '#/components/responses/Retry'}
-        '455': {$ref: '#/components/responses/NotUnderstood'}
-        '500': {$ref: '#/components/responses/InternalError'}
+        default: {$ref: '#/components/responses/Error'}
       x-messages:
         - $ref: '#/components/x-messages/transport'
         - $ref: '#/components/x-messages/queueName'
@@ -1941,13 +1740,7 @@ paths:
             application/protobuf:
               schema: {$ref: '#/components/schemas/Protobuf'}
               x-protobuf-message: querator.QueueFailures
-        '400': {$ref: '#/components/responses/Refused'}
-        '401': {$ref: '#/components/responses/Unauthorized'}
-        '403': {$ref: '#/components/responses/Forbidden'}
-        '453': {$ref: '#/components/responses/Failed'}
-        '454': {$ref: '#/components/responses/Retry'}
-        '455': {$ref: '#/components/responses/NotUnderstood'}
-        '500': {$ref: '#/components/responses/InternalError'}
+        default: {$ref: '#/components/responses/Error'}
       x-messages:
         - $ref: '#/components/x-messages/transport'
         - $ref: '#/components/x-messages/queueName'
@@ -1991,13 +1784,7 @@ paths:
             application/protobuf:
               schema: {$ref: '#/components/schemas/Protobuf'}
               x-protobuf-message: querator.QueuesPutResponse
-        '400': {$ref: '#/components/responses/Refused'}
-        '401': {$ref: '#/components/responses/Unauthorized'}
-        '403': {$ref: '#/components/responses/Forbidden'}
-        '453': {$ref: '#/components/responses/Failed'}
-        '454': {$ref: '#/components/responses/Retry'}
-        '455': {$ref: '#/components/responses/NotUnderstood'}
-        '500': {$ref: '#/components/responses/InternalError'}
+        default: {$ref: '#/components/responses/Error'}
       x-messages:
         - $ref: '#/components/x-messages/newQueue'
         - 400 queue has changed; read '<n>' again, and repeat your change
@@ -2051,13 +1838,7 @@ paths:
             application/protobuf:
               schema: {$ref: '#/components/schemas/Protobuf'}
               x-protobuf-message: querator.QueuesPlanResponse
-        '400': {$ref: '#/components/responses/Refused'}
-        '401': {$ref: '#/components/responses/Unauthorized'}
-        '403': {$ref: '#/components/responses/Forbidden'}
-        '453': {$ref: '#/components/responses/Failed'}
-        '454': {$ref: '#/components/responses/Retry'}
-        '455': {$ref: '#/components/responses/NotUnderstood'}
-        '500': {$ref: '#/components/responses/InternalError'}
+        default: {$ref: '#/components/responses/Error'}
       x-messages:
         - $ref: '#/components/x-messages/transport'
         - 400 puts is invalid; give 1 to 50000 puts, each with one of queue, subscription, schedule and push
@@ -2088,13 +1869,7 @@ paths:
             x-protobuf-message: querator.QueueInfo
       responses:
         '200': {$ref: '#/components/responses/Done'}
-        '400': {$ref: '#/components/responses/Refused'}
-        '401': {$ref: '#/components/responses/Unauthorized'}
-        '403': {$ref: '#/components/responses/Forbidden'}
-        '453': {$ref: '#/components/responses/Failed'}
-        '454': {$ref: '#/components/responses/Retry'}
-        '455': {$ref: '#/components/responses/NotUnderstood'}
-        '500': {$ref: '#/components/responses/InternalError'}
+        default: {$ref: '#/components/responses/Error'}
       x-messages:
         - $ref: '#/components/x-messages/newQueue'
         - '400 keep is invalid; <go text> - expected format: 30s, 5m or 24h'
@@ -2134,13 +1909,7 @@ paths:
             x-protobuf-message: querator.QueueInfo
       responses:
         '200': {$ref: '#/components/responses/Done'}
-        '400': {$ref: '#/components/responses/Refused'}
-        '401': {$ref: '#/components/responses/Unauthorized'}
-        '403': {$ref: '#/components/responses/Forbidden'}
-        '453': {$ref: '#/components/responses/Failed'}
-        '454': {$ref: '#/components/responses/Retry'}
-        '455': {$ref: '#/components/responses/NotUnderstood'}
-        '500': {$ref: '#/components/responses/InternalError'}
+        default: {$ref: '#/components/responses/Error'}
       x-messages:
         - $ref: '#/components/x-messages/transport'
         - 400 queue has changed; read '<n>' again, and repeat your change
@@ -2253,13 +2022,7 @@ paths:
             application/protobuf:
               schema: {$ref: '#/components/schemas/Protobuf'}
               x-protobuf-message: querator.QueuesListResponse
-        '400': {$ref: '#/components/responses/Refused'}
-        '401': {$ref: '#/components/responses/Unauthorized'}
-        '403': {$ref: '#/components/responses/Forbidden'}
-        '453': {$ref: '#/components/responses/Failed'}
-        '454': {$ref: '#/components/responses/Retry'}
-        '455': {$ref: '#/components/responses/NotUnderstood'}
-        '500': {$ref: '#/components/responses/InternalError'}
+        default: {$ref: '#/components/responses/Error'}
       x-messages:
         - $ref: '#/components/x-messages/transport'
         - 400 limit is invalid; limit cannot be negative
@@ -2310,13 +2073,7 @@ paths:
             application/protobuf:
               schema: {$ref: '#/components/schemas/Protobuf'}
               x-protobuf-message: querator.QueuesOverviewResponse
-        '400': {$ref: '#/components/responses/Refused'}
-        '401': {$ref: '#/components/responses/Unauthorized'}
-        '403': {$ref: '#/components/responses/Forbidden'}
-        '453': {$ref: '#/components/responses/Failed'}
-        '454': {$ref: '#/components/responses/Retry'}
-        '455': {$ref: '#/components/responses/NotUnderstood'}
-        '500': {$ref: '#/components/responses/InternalError'}
+        default: {$ref: '#/components/responses/Error'}
       x-messages:
         - $ref: '#/components/x-messages/transport'
         - 400 limit is invalid; limit cannot be negative
@@ -2357,13 +2114,7 @@ paths:
             application/protobuf:
               schema: {$ref: '#/components/schemas/Protobuf'}
               x-protobuf-message: querator.QueueInfo
-        '400': {$ref: '#/components/responses/Refused'}
-        '401': {$ref: '#/components/responses/Unauthorized'}
-        '403': {$ref: '#/components/responses/Forbidden'}
-        '453': {$ref: '#/components/responses/Failed'}
-        '454': {$ref: '#/components/responses/Retry'}
-        '455': {$ref: '#/components/responses/NotUnderstood'}
-        '500': {$ref: '#/components/responses/InternalError'}
+        default: {$ref: '#/components/responses/Error'}
       x-messages:
         - $ref: '#/components/x-messages/transport'
         - $ref: '#/components/x-messages/queueName'
@@ -2395,13 +2146,7 @@ paths:
             x-protobuf-message: querator.QueuesDeleteRequest
       responses:
         '200': {$ref: '#/components/responses/Done'}
-        '400': {$ref: '#/components/responses/Refused'}
-        '401': {$ref: '#/components/responses/Unauthorized'}
-        '403': {$ref: '#/components/responses/Forbidden'}
-        '453': {$ref: '#/components/responses/Failed'}
-        '454': {$ref: '#/components/responses/Retry'}
-        '455': {$ref: '#/components/responses/NotUnderstood'}
-        '500': {$ref: '#/components/responses/InternalError'}
+        default: {$ref: '#/components/responses/Error'}
       x-messages:
         - $ref: '#/components/x-messages/transport'
         - 400 queue name is invalid; cannot be greater than '512' characters
@@ -2447,13 +2192,7 @@ paths:
             application/protobuf:
               schema: {$ref: '#/components/schemas/Protobuf'}
               x-protobuf-message: querator.StorageItemsListResponse
-        '400': {$ref: '#/components/responses/Refused'}
-        '401': {$ref: '#/components/responses/Unauthorized'}
-        '403': {$ref: '#/components/responses/Forbidden'}
-        '453': {$ref: '#/components/responses/Failed'}
-        '454': {$ref: '#/components/responses/Retry'}
-        '455': {$ref: '#/components/responses/NotUnderstood'}
-        '500': {$ref: '#/components/responses/InternalError'}
+        default: {$ref: '#/components/responses/Error'}
       x-messages:
         - $ref: '#/components/x-messages/transport'
         - 400 tenant is invalid; cannot contain a NUL character
@@ -2498,13 +2237,7 @@ paths:
             application/protobuf:
               schema: {$ref: '#/components/schemas/Protobuf'}
               x-protobuf-message: querator.StorageItemsListResponse
-        '400': {$ref: '#/components/responses/Refused'}
-        '401': {$ref: '#/components/responses/Unauthorized'}
-        '403': {$ref: '#/components/responses/Forbidden'}
-        '453': {$ref: '#/components/responses/Failed'}
-        '454': {$ref: '#/components/responses/Retry'}
-        '455': {$ref: '#/components/responses/NotUnderstood'}
-        '500': {$ref: '#/components/responses/InternalError'}
+        default: {$ref: '#/components/responses/Error'}
       x-messages:
         - $ref: '#/components/x-messages/transport'
         - 400 tenant is invalid; cannot contain a NUL character
@@ -2553,13 +2286,7 @@ paths:
             application/protobuf:
               schema: {$ref: '#/components/schemas/Protobuf'}
               x-protobuf-message: querator.StorageItemsImportResponse
-        '400': {$ref: '#/components/responses/Refused'}
-        '401': {$ref: '#/components/responses/Unauthorized'}
-        '403': {$ref: '#/components/responses/Forbidden'}
-        '453': {$ref: '#/components/responses/Failed'}
-        '454': {$ref: '#/components/responses/Retry'}
-        '455': {$ref: '#/components/responses/NotUnderstood'}
-        '500': {$ref: '#/components/responses/InternalError'}
+        default: {$ref: '#/components/responses/Error'}
       x-messages:
         - $ref: '#/components/x-messages/transport'
         - 400 item is invalid; give the payload in either 'json' or '<field>'
@@ -2617,13 +2344,7 @@ paths:
             x-protobuf-message: querator.StorageItemsDeleteRequest
       responses:
         '200': {$ref: '#/components/responses/Done'}
-        '400': {$ref: '#/components/responses/Refused'}
-        '401': {$ref: '#/components/responses/Unauthorized'}
-        '403': {$ref: '#/components/responses/Forbidden'}
-        '453': {$ref: '#/components/responses/Failed'}
-        '454': {$ref: '#/components/responses/Retry'}
-        '455': {$ref: '#/components/responses/NotUnderstood'}
-        '500': {$ref: '#/components/responses/InternalError'}
+        default: {$ref: '#/components/responses/Error'}
       x-messages:
         - $ref: '#/components/x-messages/transport'
         - $ref: '#/components/x-messages/queueName'
@@ -2670,13 +2391,7 @@ paths:
             application/protobuf:
               schema: {$ref: '#/components/schemas/Protobuf'}
               x-protobuf-message: querator.StorageItemsRunResponse
-        '400': {$ref: '#/components/responses/Refused'}
-        '401': {$ref: '#/components/responses/Unauthorized'}
-        '403': {$ref: '#/components/responses/Forbidden'}
-        '453': {$ref: '#/components/responses/Failed'}
-        '454': {$ref: '#/components/responses/Retry'}
-        '455': {$ref: '#/components/responses/NotUnderstood'}
-        '500': {$ref: '#/components/responses/InternalError'}
+        default: {$ref: '#/components/responses/Error'}
       x-messages:
         - $ref: '#/components/x-messages/transport'
         - $ref: '#/components/x-messages/queueName'
@@ -2727,13 +2442,7 @@ paths:
             application/protobuf:
               schema: {$ref: '#/components/schemas/Protobuf'}
               x-protobuf-message: querator.QueueItem
-        '400': {$ref: '#/components/responses/Refused'}
-        '401': {$ref: '#/components/responses/Unauthorized'}
-        '403': {$ref: '#/components/responses/Forbidden'}
-        '453': {$ref: '#/components/responses/Failed'}
-        '454': {$ref: '#/components/responses/Retry'}
-        '455': {$ref: '#/components/responses/NotUnderstood'}
-        '500': {$ref: '#/components/responses/InternalError'}
+        default: {$ref: '#/components/responses/Error'}
       x-messages:
         - $ref: '#/components/x-messages/transport'
         - 400 after_outbox is invalid; it needs 'alias', because an outbox row has no id yet
@@ -2792,13 +2501,7 @@ paths:
             application/protobuf:
               schema: {$ref: '#/components/schemas/Protobuf'}
               x-protobuf-message: querator.StorageItemsSearchResponse
-        '400': {$ref: '#/components/responses/Refused'}
-        '401': {$ref: '#/components/responses/Unauthorized'}
-        '403': {$ref: '#/components/responses/Forbidden'}
-        '453': {$ref: '#/components/responses/Failed'}
-        '454': {$ref: '#/components/responses/Retry'}
-        '455': {$ref: '#/components/responses/NotUnderstood'}
-        '500': {$ref: '#/components/responses/InternalError'}
+        default: {$ref: '#/components/responses/Error'}
       x-messages:
         - $ref: '#/components/x-messages/transport'
         - '400 newer_than is invalid; <go text> - expected format: 30s, 5m or 24h'
@@ -2850,13 +2553,7 @@ paths:
             x-protobuf-message: querator.ClusterNodeRequest
       responses:
         '200': {$ref: '#/components/responses/Done'}
-        '400': {$ref: '#/components/responses/Refused'}
-        '401': {$ref: '#/components/responses/Unauthorized'}
-        '403': {$ref: '#/components/responses/Forbidden'}
-        '453': {$ref: '#/components/responses/Failed'}
-        '454': {$ref: '#/components/responses/Retry'}
-        '455': {$ref: '#/components/responses/NotUnderstood'}
-        '500': {$ref: '#/components/responses/InternalError'}
+        default: {$ref: '#/components/responses/Error'}
       x-messages:
         - $ref: '#/components/x-messages/transport'
         - 400 last active node; start or undrain a node other than '<n>' first, or use force
@@ -2886,13 +2583,7 @@ paths:
             x-protobuf-message: querator.ClusterNodeRequest
       responses:
         '200': {$ref: '#/components/responses/Done'}
-        '400': {$ref: '#/components/responses/Refused'}
-        '401': {$ref: '#/components/responses/Unauthorized'}
-        '403': {$ref: '#/components/responses/Forbidden'}
-        '453': {$ref: '#/components/responses/Failed'}
-        '454': {$ref: '#/components/responses/Retry'}
-        '455': {$ref: '#/components/responses/NotUnderstood'}
-        '500': {$ref: '#/components/responses/InternalError'}
+        default: {$ref: '#/components/responses/Error'}
       x-messages:
         - $ref: '#/components/x-messages/transport'
         - 400 node is invalid; node cannot be empty
@@ -2924,13 +2615,7 @@ paths:
             x-protobuf-message: querator.PartitionsMoveRequest
       responses:
         '200': {$ref: '#/components/responses/Done'}
-        '400': {$ref: '#/components/responses/Refused'}
-        '401': {$ref: '#/components/responses/Unauthorized'}
-        '403': {$ref: '#/components/responses/Forbidden'}
-        '453': {$ref: '#/components/responses/Failed'}
-        '454': {$ref: '#/components/responses/Retry'}
-        '455': {$ref: '#/components/responses/NotUnderstood'}
-        '500': {$ref: '#/components/responses/InternalError'}
+        default: {$ref: '#/components/responses/Error'}
       x-messages:
         - $ref: '#/components/x-messages/transport'
         - $ref: '#/components/x-messages/queueName'
@@ -2971,13 +2656,7 @@ paths:
             application/protobuf:
               schema: {$ref: '#/components/schemas/Protobuf'}
               x-protobuf-message: querator.PartitionsListResponse
-        '400': {$ref: '#/components/responses/Refused'}
-        '401': {$ref: '#/components/responses/Unauthorized'}
-        '403': {$ref: '#/components/responses/Forbidden'}
-        '453': {$ref: '#/components/responses/Failed'}
-        '454': {$ref: '#/components/responses/Retry'}
-        '455': {$ref: '#/components/responses/NotUnderstood'}
-        '500': {$ref: '#/components/responses/InternalError'}
+        default: {$ref: '#/components/responses/Error'}
       x-messages:
         - $ref: '#/components/x-messages/transport'
         - $ref: '#/components/x-messages/queueName'
@@ -3005,13 +2684,7 @@ paths:
             x-protobuf-message: querator.StoragesDrainRequest
       responses:
         '200': {$ref: '#/components/responses/Done'}
-        '400': {$ref: '#/components/responses/Refused'}
-        '401': {$ref: '#/components/responses/Unauthorized'}
-        '403': {$ref: '#/components/responses/Forbidden'}
-        '453': {$ref: '#/components/responses/Failed'}
-        '454': {$ref: '#/components/responses/Retry'}
-        '455': {$ref: '#/components/responses/NotUnderstood'}
-        '500': {$ref: '#/components/responses/InternalError'}
+        default: {$ref: '#/components/responses/Error'}
       x-messages:
         - $ref: '#/components/x-messages/transport'
         - 400 storage is invalid; storage cannot be empty
@@ -3052,13 +2725,7 @@ paths:
             application/protobuf:
               schema: {$ref: '#/components/schemas/Protobuf'}
               x-protobuf-message: querator.OutboxesListResponse
-        '400': {$ref: '#/components/responses/Refused'}
-        '401': {$ref: '#/components/responses/Unauthorized'}
-        '403': {$ref: '#/components/responses/Forbidden'}
-        '453': {$ref: '#/components/responses/Failed'}
-        '454': {$ref: '#/components/responses/Retry'}
-        '455': {$ref: '#/components/responses/NotUnderstood'}
-        '500': {$ref: '#/components/responses/InternalError'}
+        default: {$ref: '#/components/responses/Error'}
       x-messages:
         - $ref: '#/components/x-messages/transport'
   /v1/namespaces.create:
@@ -3085,13 +2752,7 @@ paths:
             x-protobuf-message: querator.NamespaceInfo
       responses:
         '200': {$ref: '#/components/responses/Done'}
-        '400': {$ref: '#/components/responses/Refused'}
-        '401': {$ref: '#/components/responses/Unauthorized'}
-        '403': {$ref: '#/components/responses/Forbidden'}
-        '453': {$ref: '#/components/responses/Failed'}
-        '454': {$ref: '#/components/responses/Retry'}
-        '455': {$ref: '#/components/responses/NotUnderstood'}
-        '500': {$ref: '#/components/responses/InternalError'}
+        default: {$ref: '#/components/responses/Error'}
       x-messages:
         - $ref: '#/components/x-messages/transport'
         - 400 namespace name is invalid; cannot be greater than '256' characters
@@ -3132,13 +2793,7 @@ paths:
             x-protobuf-message: querator.NamespaceInfo
       responses:
         '200': {$ref: '#/components/responses/Done'}
-        '400': {$ref: '#/components/responses/Refused'}
-        '401': {$ref: '#/components/responses/Unauthorized'}
-        '403': {$ref: '#/components/responses/Forbidden'}
-        '453': {$ref: '#/components/responses/Failed'}
-        '454': {$ref: '#/components/responses/Retry'}
-        '455': {$ref: '#/components/responses/NotUnderstood'}
-        '500': {$ref: '#/components/responses/InternalError'}
+        default: {$ref: '#/components/responses/Error'}
       x-messages:
         - $ref: '#/components/x-messages/transport'
         - 400 namespace name is invalid; cannot be greater than '256' characters
@@ -3190,13 +2845,7 @@ paths:
             application/protobuf:
               schema: {$ref: '#/components/schemas/Protobuf'}
               x-protobuf-message: querator.NamespacesListResponse
-        '400': {$ref: '#/components/responses/Refused'}
-        '401': {$ref: '#/components/responses/Unauthorized'}
-        '403': {$ref: '#/components/responses/Forbidden'}
-        '453': {$ref: '#/components/responses/Failed'}
-        '454': {$ref: '#/components/responses/Retry'}
-        '455': {$ref: '#/components/responses/NotUnderstood'}
-        '500': {$ref: '#/components/responses/InternalError'}
+        default: {$ref: '#/components/responses/Error'}
       x-messages:
         - $ref: '#/components/x-messages/transport'
         - 403 access denied
@@ -3223,13 +2872,7 @@ paths:
             x-protobuf-message: querator.NamespacesDeleteRequest
       responses:
         '200': {$ref: '#/components/responses/Done'}
-        '400': {$ref: '#/components/responses/Refused'}
-        '401': {$ref: '#/components/responses/Unauthorized'}
-        '403': {$ref: '#/components/responses/Forbidden'}
-        '453': {$ref: '#/components/responses/Failed'}
-        '454': {$ref: '#/components/responses/Retry'}
-        '455': {$ref: '#/components/responses/NotUnderstood'}
-        '500': {$ref: '#/components/responses/InternalError'}
+        default: {$ref: '#/components/responses/Error'}
       x-messages:
         - $ref: '#/components/x-messages/transport'
         - 400 namespace name is invalid; cannot be greater than '256' characters
@@ -3278,13 +2921,7 @@ paths:
             application/protobuf:
               schema: {$ref: '#/components/schemas/Protobuf'}
               x-protobuf-message: querator.UserCreateResponse
-        '400': {$ref: '#/components/responses/Refused'}
-        '401': {$ref: '#/components/responses/Unauthorized'}
-        '403': {$ref: '#/components/responses/Forbidden'}
-        '453': {$ref: '#/components/responses/Failed'}
-        '454': {$ref: '#/components/responses/Retry'}
-        '455': {$ref: '#/components/responses/NotUnderstood'}
-        '500': {$ref: '#/components/responses/InternalError'}
+        default: {$ref: '#/components/responses/Error'}
       x-messages:
         - $ref: '#/components/x-messages/transport'
         - 400 username is invalid; cannot be greater than '128' characters
@@ -3331,13 +2968,7 @@ paths:
             application/protobuf:
               schema: {$ref: '#/components/schemas/Protobuf'}
               x-protobuf-message: querator.UsersListResponse
-        '400': {$ref: '#/components/responses/Refused'}
-        '401': {$ref: '#/components/responses/Unauthorized'}
-        '403': {$ref: '#/components/responses/Forbidden'}
-        '453': {$ref: '#/components/responses/Failed'}
-        '454': {$ref: '#/components/responses/Retry'}
-        '455': {$ref: '#/components/responses/NotUnderstood'}
-        '500': {$ref: '#/components/responses/InternalError'}
+        default: {$ref: '#/components/responses/Error'}
       x-messages:
         - $ref: '#/components/x-messages/transport'
         - 403 access denied
@@ -3365,13 +2996,7 @@ paths:
             x-protobuf-message: querator.UsersDeleteRequest
       responses:
         '200': {$ref: '#/components/responses/Done'}
-        '400': {$ref: '#/components/responses/Refused'}
-        '401': {$ref: '#/components/responses/Unauthorized'}
-        '403': {$ref: '#/components/responses/Forbidden'}
-        '453': {$ref: '#/components/responses/Failed'}
-        '454': {$ref: '#/components/responses/Retry'}
-        '455': {$ref: '#/components/responses/NotUnderstood'}
-        '500': {$ref: '#/components/responses/InternalError'}
+        default: {$ref: '#/components/responses/Error'}
       x-messages:
         - $ref: '#/components/x-messages/transport'
         - 400 last admin key; create another key with all permissions first, or use force
@@ -3414,13 +3039,7 @@ paths:
             application/protobuf:
               schema: {$ref: '#/components/schemas/Protobuf'}
               x-protobuf-message: querator.APIKeyCreateResponse
-        '400': {$ref: '#/components/responses/Refused'}
-        '401': {$ref: '#/components/responses/Unauthorized'}
-        '403': {$ref: '#/components/responses/Forbidden'}
-        '453': {$ref: '#/components/responses/Failed'}
-        '454': {$ref: '#/components/responses/Retry'}
-        '455': {$ref: '#/components/responses/NotUnderstood'}
-        '500': {$ref: '#/components/responses/InternalError'}
+        default: {$ref: '#/components/responses/Error'}
       x-messages:
         - $ref: '#/components/x-messages/transport'
         - 400 user_id is invalid; cannot be empty
@@ -3474,13 +3093,7 @@ paths:
             application/protobuf:
               schema: {$ref: '#/components/schemas/Protobuf'}
               x-protobuf-message: querator.APIKeysListResponse
-        '400': {$ref: '#/components/responses/Refused'}
-        '401': {$ref: '#/components/responses/Unauthorized'}
-        '403': {$ref: '#/components/responses/Forbidden'}
-        '453': {$ref: '#/components/responses/Failed'}
-        '454': {$ref: '#/components/responses/Retry'}
-        '455': {$ref: '#/components/responses/NotUnderstood'}
-        '500': {$ref: '#/components/responses/InternalError'}
+        default: {$ref: '#/components/responses/Error'}
       x-messages:
         - $ref: '#/components/x-messages/transport'
         - 403 access denied
@@ -3507,13 +3120,7 @@ paths:
             x-protobuf-message: querator.APIKeysDeleteRequest
       responses:
         '200': {$ref: '#/components/responses/Done'}
-        '400': {$ref: '#/components/responses/Refused'}
-        '401': {$ref: '#/components/responses/Unauthorized'}
-        '403': {$ref: '#/components/responses/Forbidden'}
-        '453': {$ref: '#/components/responses/Failed'}
-        '454': {$ref: '#/components/responses/Retry'}
-        '455': {$ref: '#/components/responses/NotUnderstood'}
-        '500': {$ref: '#/components/responses/InternalError'}
+        default: {$ref: '#/components/responses/Error'}
       x-messages:
         - $ref: '#/components/x-messages/transport'
         - 400 last admin key; create another key with all permissions first, or use force
@@ -3554,13 +3161,7 @@ paths:
             application/protobuf:
               schema: {$ref: '#/components/schemas/Protobuf'}
               x-protobuf-message: querator.RoleCreateResponse
-        '400': {$ref: '#/components/responses/Refused'}
-        '401': {$ref: '#/components/responses/Unauthorized'}
-        '403': {$ref: '#/components/responses/Forbidden'}
-        '453': {$ref: '#/components/responses/Failed'}
-        '454': {$ref: '#/components/responses/Retry'}
-        '455': {$ref: '#/components/responses/NotUnderstood'}
-        '500': {$ref: '#/components/responses/InternalError'}
+        default: {$ref: '#/components/responses/Error'}
       x-messages:
         - $ref: '#/components/x-messages/transport'
         - 400 namespace is invalid; cannot be empty
@@ -3598,13 +3199,7 @@ paths:
             x-protobuf-message: querator.RoleUpdateRequest
       responses:
         '200': {$ref: '#/components/responses/Done'}
-        '400': {$ref: '#/components/responses/Refused'}
-        '401': {$ref: '#/components/responses/Unauthorized'}
-        '403': {$ref: '#/components/responses/Forbidden'}
-        '453': {$ref: '#/components/responses/Failed'}
-        '454': {$ref: '#/components/responses/Retry'}
-        '455': {$ref: '#/components/responses/NotUnderstood'}
-        '500': {$ref: '#/components/responses/InternalError'}
+        default: {$ref: '#/components/responses/Error'}
       x-messages:
         - $ref: '#/components/x-messages/transport'
         - 400 namespace is invalid; cannot be empty
@@ -3650,13 +3245,7 @@ paths:
             application/protobuf:
               schema: {$ref: '#/components/schemas/Protobuf'}
               x-protobuf-message: querator.RolesListResponse
-        '400': {$ref: '#/components/responses/Refused'}
-        '401': {$ref: '#/components/responses/Unauthorized'}
-        '403': {$ref: '#/components/responses/Forbidden'}
-        '453': {$ref: '#/components/responses/Failed'}
-        '454': {$ref: '#/components/responses/Retry'}
-        '455': {$ref: '#/components/responses/NotUnderstood'}
-        '500': {$ref: '#/components/responses/InternalError'}
+        default: {$ref: '#/components/responses/Error'}
       x-messages:
         - $ref: '#/components/x-messages/transport'
         - 403 access denied
@@ -3683,13 +3272,7 @@ paths:
             x-protobuf-message: querator.RolesDeleteRequest
       responses:
         '200': {$ref: '#/components/responses/Done'}
-        '400': {$ref: '#/components/responses/Refused'}
-        '401': {$ref: '#/components/responses/Unauthorized'}
-        '403': {$ref: '#/components/responses/Forbidden'}
-        '453': {$ref: '#/components/responses/Failed'}
-        '454': {$ref: '#/components/responses/Retry'}
-        '455': {$ref: '#/components/responses/NotUnderstood'}
-        '500': {$ref: '#/components/responses/InternalError'}
+        default: {$ref: '#/components/responses/Error'}
       x-messages:
         - $ref: '#/components/x-messages/transport'
         - 403 access denied
@@ -3733,13 +3316,7 @@ paths:
             application/protobuf:
               schema: {$ref: '#/components/schemas/Protobuf'}
               x-protobuf-message: querator.RoleBindingCreateResponse
-        '400': {$ref: '#/components/responses/Refused'}
-        '401': {$ref: '#/components/responses/Unauthorized'}
-        '403': {$ref: '#/components/responses/Forbidden'}
-        '453': {$ref: '#/components/responses/Failed'}
-        '454': {$ref: '#/components/responses/Retry'}
-        '455': {$ref: '#/components/responses/NotUnderstood'}
-        '500': {$ref: '#/components/responses/InternalError'}
+        default: {$ref: '#/components/responses/Error'}
       x-messages:
         - $ref: '#/components/x-messages/transport'
         - 400 namespace is invalid; cannot be empty
@@ -3785,13 +3362,7 @@ paths:
             application/protobuf:
               schema: {$ref: '#/components/schemas/Protobuf'}
               x-protobuf-message: querator.RoleBindingsListResponse
-        '400': {$ref: '#/components/responses/Refused'}
-        '401': {$ref: '#/components/responses/Unauthorized'}
-        '403': {$ref: '#/components/responses/Forbidden'}
-        '453': {$ref: '#/components/responses/Failed'}
-        '454': {$ref: '#/components/responses/Retry'}
-        '455': {$ref: '#/components/responses/NotUnderstood'}
-        '500': {$ref: '#/components/responses/InternalError'}
+        default: {$ref: '#/components/responses/Error'}
       x-messages:
         - $ref: '#/components/x-messages/transport'
         - 403 access denied
@@ -3818,13 +3389,7 @@ paths:
             x-protobuf-message: querator.RoleBindingDeleteRequest
       responses:
         '200': {$ref: '#/components/responses/Done'}
-        '400': {$ref: '#/components/responses/Refused'}
-        '401': {$ref: '#/components/responses/Unauthorized'}
-        '403': {$ref: '#/components/responses/Forbidden'}
-        '453': {$ref: '#/components/responses/Failed'}
-        '454': {$ref: '#/components/responses/Retry'}
-        '455': {$ref: '#/components/responses/NotUnderstood'}
-        '500': {$ref: '#/components/responses/InternalError'}
+        default: {$ref: '#/components/responses/Error'}
       x-messages:
         - $ref: '#/components/x-messages/transport'
         - 400 last admin key; create another key with all permissions first, or use force
@@ -3868,13 +3433,7 @@ paths:
             application/protobuf:
               schema: {$ref: '#/components/schemas/Protobuf'}
               x-protobuf-message: querator.AccessOverviewResponse
-        '400': {$ref: '#/components/responses/Refused'}
-        '401': {$ref: '#/components/responses/Unauthorized'}
-        '403': {$ref: '#/components/responses/Forbidden'}
-        '453': {$ref: '#/components/responses/Failed'}
-        '454': {$ref: '#/components/responses/Retry'}
-        '455': {$ref: '#/components/responses/NotUnderstood'}
-        '500': {$ref: '#/components/responses/InternalError'}
+        default: {$ref: '#/components/responses/Error'}
       x-messages:
         - $ref: '#/components/x-messages/transport'
         - 403 access denied
@@ -3912,13 +3471,7 @@ paths:
             application/protobuf:
               schema: {$ref: '#/components/schemas/Protobuf'}
               x-protobuf-message: querator.AccessMeResponse
-        '400': {$ref: '#/components/responses/Refused'}
-        '401': {$ref: '#/components/responses/Unauthorized'}
-        '403': {$ref: '#/components/responses/Forbidden'}
-        '453': {$ref: '#/components/responses/Failed'}
-        '454': {$ref: '#/components/responses/Retry'}
-        '455': {$ref: '#/components/responses/NotUnderstood'}
-        '500': {$ref: '#/components/responses/InternalError'}
+        default: {$ref: '#/components/responses/Error'}
       x-messages:
         - $ref: '#/components/x-messages/transport'
         - 454 internal error, try your request again
@@ -3949,9 +3502,7 @@ paths:
             application/protobuf:
               schema: {$ref: '#/components/schemas/Protobuf'}
               x-protobuf-message: querator.QueueBacklog
-        '400': {$ref: '#/components/responses/Refused'}
-        '403': {$ref: '#/components/responses/Forbidden'}
-        '454': {$ref: '#/components/responses/Retry'}
+        default: {$ref: '#/components/responses/Error'}
   /v1/events/{queue_name}:
     post:
       tags: [push]
@@ -3976,12 +3527,11 @@ paths:
             schema: {type: string, format: binary}
       responses:
         '202': {description: The event is stored.}
-        '400': {$ref: '#/components/responses/Refused'}
-        '403': {$ref: '#/components/responses/Forbidden'}
         '404': {description: The queue does not exist.}
         '413': {description: The body is larger than `http.produce-body-max`.}
         '415': {description: 'The request is a batch, is compressed, or has another event format than JSON.'}
         '503': {description: 'The event cannot be stored now. Send it again after `Retry-After`.'}
+        default: {$ref: '#/components/responses/Error'}
   /:
     get:
       tags: [node]
@@ -3993,6 +3543,7 @@ paths:
           content:
             text/html:
               schema: {type: string}
+        default: {$ref: '#/components/responses/Error'}
   /cluster:
     get:
       tags: [node]
@@ -4056,6 +3607,7 @@ paths:
               examples:
                 starting:
                   value: {state: starting}
+        default: {$ref: '#/components/responses/Error'}
   /health:
     get:
       tags: [node]
@@ -4067,6 +3619,7 @@ paths:
       responses:
         '200': {$ref: '#/components/responses/Health'}
         '503': {$ref: '#/components/responses/Health'}
+        default: {$ref: '#/components/responses/Error'}
   /health/live:
     get:
       tags: [node]
@@ -4078,6 +3631,7 @@ paths:
       responses:
         '200': {$ref: '#/components/responses/HealthState'}
         '503': {$ref: '#/components/responses/HealthState'}
+        default: {$ref: '#/components/responses/Error'}
   /health/ready:
     get:
       tags: [node]
@@ -4087,6 +3641,7 @@ paths:
       responses:
         '200': {$ref: '#/components/responses/HealthState'}
         '503': {$ref: '#/components/responses/HealthState'}
+        default: {$ref: '#/components/responses/Error'}
   /metrics:
     get:
       tags: [node]
@@ -4104,6 +3659,7 @@ paths:
                   value: |
                     http_handler_duration{path="/v1/queue.produce",quantile="0.99"} 0.0042
                     http_handler_duration_count{path="/v1/queue.produce"} 1730
+        default: {$ref: '#/components/responses/Error'}
   /openapi.yaml:
     get:
       tags: [node]
@@ -4115,7 +3671,13 @@ paths:
           content:
             application/yaml:
               schema: {type: string}
+        default: {$ref: '#/components/responses/Error'}
 components:
+  securitySchemes:
+    ApiKey:
+      type: http
+      scheme: bearer
+      description: An API key. A node needs none while authentication is off.
   parameters:
     Accept:
       name: Accept
@@ -4152,8 +3714,21 @@ components:
         application/protobuf:
           schema: {$ref: '#/components/schemas/Protobuf'}
           x-protobuf-message: querator.Reply
-    Refused:
-      description: Bad Request. The request is invalid, or refers to something that does not exist or is in the wrong state.
+    Error:
+      description: |
+        An error, whose `code` equals the HTTP status. It is in Protobuf if a successful response would have been.
+
+        * 400: The request is invalid, or refers to something that does not exist or is in the wrong state.
+        * 401: The API key is malformed, unknown or expired.
+        * 403: The caller lacks the permission in `details.permission`, a browser sent the request for a page of another
+          site, or the request used a host name that the node does not accept.
+        * 453: A namespace does not exist, or the queue or the service is shutting down. A node that is leaving a running
+          cluster returns 454 instead.
+        * 454: The client can send the same request again. `details.outcome` is `not-executed`, or `unknown` if the request
+          may have taken effect.
+        * 455: The body cannot be decoded, or its `Content-Type`, `Content-Encoding` or `Accept` is not supported.
+        * 500: This is a bug in the server. The cause is only in the server's log.
+        * 501: The path is unknown.
       content:
         application/json:
           schema: {$ref: '#/components/schemas/Reply'}
@@ -4162,102 +3737,30 @@ components:
               value: {"code": 400, "code_text": "Bad Request", "message": "queue does not exist; no such queue named 'email'", "details": {"reason": "no-queue"}}
             not-leased:
               value: {"code": 400, "code_text": "Bad Request", "message": "item(s) cannot be completed; '38j2WTwJsQKcKBGiDlBIgMHJnMb' is not marked as leased", "details": {"reason": "not-leased", "ids": "38j2WTwJsQKcKBGiDlBIgMHJnMb"}}
-        application/protobuf:
-          schema: {$ref: '#/components/schemas/Protobuf'}
-          x-protobuf-message: querator.Reply
-    Unauthorized:
-      description: Unauthorized. The API key is malformed, unknown or expired.
-      content:
-        application/json:
-          schema: {$ref: '#/components/schemas/Reply'}
-          examples:
             no-key:
               value: {"code": 401, "code_text": "Unauthorized", "message": "api key is invalid", "details": {"reason": "malformed-key"}}
-        application/protobuf:
-          schema: {$ref: '#/components/schemas/Protobuf'}
-          x-protobuf-message: querator.Reply
-    Forbidden:
-      description: |
-        Forbidden. The caller lacks the permission in `details.permission`, a browser sent the request for a page of another
-        site, or the request used a host name that the node does not accept.
-      content:
-        application/json:
-          schema: {$ref: '#/components/schemas/Reply'}
-          examples:
             no-permission:
               value: {"code": 403, "code_text": "Forbidden", "message": "access denied", "details": {"reason": "no-permission", "permission": "queue.lease", "caller": "anonymous"}}
             another-site:
               value: {"code": 403, "code_text": "Forbidden", "message": "access denied; the request comes from another site", "details": {"reason": "foreign-site"}}
             another-name:
               value: {"code": 403, "code_text": "Forbidden", "message": "access denied; 'evil.example' is not a name of this node, see access.hosts", "details": {"reason": "foreign-host"}}
-        application/protobuf:
-          schema: {$ref: '#/components/schemas/Protobuf'}
-          x-protobuf-message: querator.Reply
-    Failed:
-      description: |
-        Request Failed. A namespace does not exist, or the queue or the service is shutting down. A node that is leaving a
-        running cluster returns 454 instead.
-      content:
-        application/json:
-          schema: {$ref: '#/components/schemas/Reply'}
-          examples:
             shutting-down:
               value: {"code": 453, "code_text": "Request Failed", "message": "queue is shutting down"}
             no-namespace:
               value: {"code": 453, "code_text": "Request Failed", "message": "namespace does not exist; 'eu' was not found"}
-        application/protobuf:
-          schema: {$ref: '#/components/schemas/Protobuf'}
-          x-protobuf-message: querator.Reply
-    Retry:
-      description: |
-        Retry Request. The client can send the same request again. `details.outcome` is `not-executed`, or `unknown` if the
-        request may have taken effect.
-      content:
-        application/json:
-          schema: {$ref: '#/components/schemas/Reply'}
-          examples:
             nothing-there:
               value: {"code": 454, "code_text": "Retry Request", "message": "request timeout; no items are in the queue, try again", "details": {"outcome": "not-executed"}}
             shutting-down:
               value: {"code": 454, "code_text": "Retry Request", "message": "service is shutting down", "details": {"outcome": "not-executed"}}
             overloaded:
               value: {"code": 454, "code_text": "Retry Request", "message": "queue is overloaded; try again later", "details": {"outcome": "not-executed"}}
-        application/protobuf:
-          schema: {$ref: '#/components/schemas/Protobuf'}
-          x-protobuf-message: querator.Reply
-    NotUnderstood:
-      description: Client Content Error. The body, its content type or the `Accept` header is not understood.
-      content:
-        application/json:
-          schema: {$ref: '#/components/schemas/Reply'}
-          examples:
             unknown-field:
               value: {"code": 455, "code_text": "Client Content Error", "message": "proto: (line 1:2): unknown field \"queue\""}
-        application/protobuf:
-          schema: {$ref: '#/components/schemas/Protobuf'}
-          x-protobuf-message: querator.Reply
-    InternalError:
-      description: Internal Service Error. This is a bug in the server; the cause is only in the server's log.
-      content:
-        application/json:
-          schema: {$ref: '#/components/schemas/Reply'}
-          examples:
             always:
               value: {"code": 500, "code_text": "Internal Service Error", "message": "Internal Error"}
-        application/protobuf:
-          schema: {$ref: '#/components/schemas/Protobuf'}
-          x-protobuf-message: querator.Reply
-    NotImplemented:
-      description: Not Implemented. The path is unknown.
-      content:
-        application/json:
-          schema: {$ref: '#/components/schemas/Reply'}
-          examples:
             unknown-path:
               value: {"code": 501, "code_text": "Not Implemented", "message": "no such method; /v1/queue.peek"}
-        application/protobuf:
-          schema: {$ref: '#/components/schemas/Protobuf'}
-          x-protobuf-message: querator.Reply
     Health:
       description: The health of the databases. The HTTP status is 200 unless `status` is `fail`.
       content:
@@ -4484,7 +3987,8 @@ components:
       description: The response of a call that has no other result, and of every error.
       type: object
       x-protobuf-message: querator.Reply
-      additionalProperties: false
+      additionalProperties: true
+      required: [code]
       properties:
         code:
           description: Equal to the HTTP status.
@@ -4509,7 +4013,6 @@ components:
           description: 'Further facts about the result. `outcome`: for a 454, whether the request was executed. `reason`: a code from `x-reasons`, for programs. `permission` and `caller`: for a 403. `quota`: the quota that was exceeded. `ids`: the comma-separated invalid ids of a complete or retry. Where it helps, there are also three entries for people: `field` names the wrong field or header, `advice` says what to do, and `example` shows a valid value.'
           type: object
           additionalProperties: {type: string}
-          propertyNames: {enum: [outcome, reason, permission, caller, quota, ids, field, advice, example]}
           x-protobuf-name: details
           x-protobuf-number: 4
           x-protobuf-type: map<string, string>
@@ -4600,7 +4103,7 @@ components:
       description: An item to add. Its payload is in one of `json`, `utf8` and `bytes`. The payload may be empty.
       type: object
       x-protobuf-message: querator.QueueProduceItem
-      additionalProperties: false
+      additionalProperties: true
       properties:
         encoding:
           description: The payload's media type, or any other label.
@@ -4759,7 +4262,7 @@ components:
       description: A named and typed value that is stored with an item.
       type: object
       x-protobuf-message: querator.ItemAttribute
-      additionalProperties: false
+      additionalProperties: true
       properties:
         name:
           description: Case-sensitive, and unique within the item.
@@ -4846,7 +4349,8 @@ components:
       x-go-name: QueueLeaseResponseBody
       type: object
       x-protobuf-message: querator.QueueLeaseResponse
-      additionalProperties: false
+      additionalProperties: true
+      required: [queue_name, partition, items]
       properties:
         queue_name:
           type: string
@@ -4891,7 +4395,8 @@ components:
     QueueLeaseItem:
       type: object
       x-protobuf-message: querator.QueueLeaseItem
-      additionalProperties: false
+      additionalProperties: true
+      required: [id, attempts, lease_deadline, origin, lease_left, created_at]
       properties:
         encoding:
           description: The value that the producer set.
@@ -5372,7 +4877,8 @@ components:
       x-go-name: QueueExtendResponseBody
       type: object
       x-protobuf-message: querator.QueueExtendResponse
-      additionalProperties: false
+      additionalProperties: true
+      required: [items]
       properties:
         items:
           description: One entry for each id in the request, in order.
@@ -5392,7 +4898,8 @@ components:
     QueueExtendedItem:
       type: object
       x-protobuf-message: querator.QueueExtendedItem
-      additionalProperties: false
+      additionalProperties: true
+      required: [id]
       properties:
         id:
           type: string
@@ -5732,7 +5239,7 @@ components:
       x-go-name: QueueRedriveResponseBody
       type: object
       x-protobuf-message: querator.QueueRedriveResponse
-      additionalProperties: false
+      additionalProperties: true
       properties:
         redrive:
           description: The redrive that was started.
@@ -5782,7 +5289,7 @@ components:
     RedriveCount:
       type: object
       x-protobuf-message: querator.RedriveCount
-      additionalProperties: false
+      additionalProperties: true
       properties:
         kind:
           type: string
@@ -5804,7 +5311,7 @@ components:
       description: Items that match the redrive but stay in the dead-letter queue.
       type: object
       x-protobuf-message: querator.RedriveKept
-      additionalProperties: false
+      additionalProperties: true
       properties:
         leased:
           description: Items that a consumer of the dead-letter queue has leased.
@@ -5857,7 +5364,8 @@ components:
     Redrive:
       type: object
       x-protobuf-message: querator.Redrive
-      additionalProperties: false
+      additionalProperties: true
+      required: [dead_queue, id, started_at]
       properties:
         dead_queue:
           type: string
@@ -5994,7 +5502,7 @@ components:
       x-go-name: RedrivesListResponseBody
       type: object
       x-protobuf-message: querator.RedrivesListResponse
-      additionalProperties: false
+      additionalProperties: true
       properties:
         items:
           description: The most recent redrive of each dead-letter queue, newest first.
@@ -6041,7 +5549,7 @@ components:
       x-go-name: DeadOverviewResponseBody
       type: object
       x-protobuf-message: querator.DeadOverviewResponse
-      additionalProperties: false
+      additionalProperties: true
       properties:
         dead_queues:
           description: The dead-letter queues that have items, largest first.
@@ -6074,7 +5582,7 @@ components:
     DeadQueue:
       type: object
       x-protobuf-message: querator.DeadQueue
-      additionalProperties: false
+      additionalProperties: true
       properties:
         queue_name:
           type: string
@@ -6096,7 +5604,7 @@ components:
       description: Items of one kind that failed with the same error.
       type: object
       x-protobuf-message: querator.DeadGroup
-      additionalProperties: false
+      additionalProperties: true
       properties:
         dead_queue:
           type: string
@@ -6247,7 +5755,7 @@ components:
       x-go-name: PartitionsListResponseBody
       type: object
       x-protobuf-message: querator.PartitionsListResponse
-      additionalProperties: false
+      additionalProperties: true
       properties:
         queue_name:
           type: string
@@ -6264,7 +5772,7 @@ components:
     PartitionPlace:
       type: object
       x-protobuf-message: querator.PartitionPlace
-      additionalProperties: false
+      additionalProperties: true
       properties:
         partition:
           type: integer
@@ -6319,7 +5827,7 @@ components:
       x-go-name: QueueStatsResponseBody
       type: object
       x-protobuf-message: querator.QueueStatsResponse
-      additionalProperties: false
+      additionalProperties: true
       properties:
         queue_name:
           type: string
@@ -6337,7 +5845,7 @@ components:
     QueueLogicalStats:
       type: object
       x-protobuf-message: querator.QueueLogicalStats
-      additionalProperties: false
+      additionalProperties: true
       properties:
         produce_waiting:
           description: The number of produce calls that are waiting.
@@ -6381,7 +5889,7 @@ components:
     QueuePartitionStats:
       type: object
       x-protobuf-message: querator.QueuePartitionStats
-      additionalProperties: false
+      additionalProperties: true
       properties:
         partition:
           type: integer
@@ -6474,7 +5982,7 @@ components:
     Push:
       type: object
       x-protobuf-message: querator.Push
-      additionalProperties: false
+      additionalProperties: true
       properties:
         queue_name:
           description: An existing queue that is not a topic.
@@ -6571,7 +6079,7 @@ components:
       description: What the node that pushes a queue's items is doing.
       type: object
       x-protobuf-message: querator.PushStatus
-      additionalProperties: false
+      additionalProperties: true
       properties:
         node:
           type: string
@@ -6617,7 +6125,7 @@ components:
       description: An endpoint whose last request failed.
       type: object
       x-protobuf-message: querator.PushEndpoint
-      additionalProperties: false
+      additionalProperties: true
       properties:
         tenant:
           description: Empty if the queue pushes to one `url`.
@@ -6685,7 +6193,8 @@ components:
       x-go-name: QueueExplainResponseBody
       type: object
       x-protobuf-message: querator.QueueExplainResponse
-      additionalProperties: false
+      additionalProperties: true
+      required: [queue_name, answer]
       properties:
         queue_name:
           type: string
@@ -6777,7 +6286,7 @@ components:
     QueuePartition:
       type: object
       x-protobuf-message: querator.QueuePartition
-      additionalProperties: false
+      additionalProperties: true
       properties:
         partition:
           type: integer
@@ -6890,7 +6399,7 @@ components:
     QueueHolder:
       type: object
       x-protobuf-message: querator.QueueHolder
-      additionalProperties: false
+      additionalProperties: true
       properties:
         client_id:
           type: string
@@ -6915,7 +6424,7 @@ components:
       description: Which tenants are served next, and why the others wait.
       type: object
       x-protobuf-message: querator.QueueLineup
-      additionalProperties: false
+      additionalProperties: true
       properties:
         tenants:
           description: 'Tenants with waiting items: first up to 20 that can be served, in the order in which their partitions will serve them, then up to 20 that are held back.'
@@ -6974,7 +6483,7 @@ components:
       description: A tenant with waiting items.
       type: object
       x-protobuf-message: querator.LineupTenant
-      additionalProperties: false
+      additionalProperties: true
       properties:
         name:
           description: Empty for the items that have no tenant.
@@ -7056,7 +6565,7 @@ components:
       description: A group that is blocked by one of its items.
       type: object
       x-protobuf-message: querator.LineupGroup
-      additionalProperties: false
+      additionalProperties: true
       properties:
         tenant:
           type: string
@@ -7134,7 +6643,7 @@ components:
     QueueHistory:
       type: object
       x-protobuf-message: querator.QueueHistory
-      additionalProperties: false
+      additionalProperties: true
       properties:
         step_seconds:
           description: 'The time between two data points: 5 or 60 seconds.'
@@ -7179,10 +6688,11 @@ components:
     QueueReason:
       type: object
       x-protobuf-message: querator.QueueReason
-      additionalProperties: false
+      additionalProperties: true
+      required: [code, text]
       properties:
         code:
-          description: One of `paused`, `storage_away`, `not_served`, `counting`, `no_consumer`, `busy`, `leased`, `failing`, `retrying`, `scheduled`, `dying` (moving to the dead-letter queue), `no_items`, `draining`, `schedule_missed`, `schedule_skipped`, `queue_limit`, `tenant_paused`, `tenant_limit`, `group`, `too_many_holds`, `held_back`, `outbox_held` and `outbox_refused`. For callers with the permission `system.health`, it can be the `kind` of a finding about the queue. If workers keep releasing the same items, it can be `given_back`. The records of the SDKs give `unreadable`, `steps_failing`, `step_failed`, `step_response`, `step_continued` and `step_unreached`. While a node is short of memory, it can be `waiting_for_memory`. If a node has the setting `hold`, it can be `on_hold`. After a release with `hold`, it can be `deliveries_held`. With `strict_order`, it can be `group_blocked`. With push delivery, it can be `endpoint_resting`, `endpoint_failing`, `in_flight`, `push_stalled` or `not_pushed`. Other work without progress has `subscription_stalled`, `transfer_stalled` or `outbox_stalled`. With `keep`, it can be `topic`, `behind`, `subscription_paused`, `subscription_ended` or `subscription_suspect`. If a subscription waits for a queue that has no workers, it can be `source_not_topic`. With workflows, it can be `waiting_for_parts`, `waiting_for_signal`, `sleeping`, `join_blocked` or `schedule_blocked`. For an item, it can also be `waiting`, `redriven`, `gone`, `completed`, `died`, `cancelling`, `cancelled`, `was_redriven`, `split` (waiting for parts), `parts`, or the `obstacle` of a part. Later versions may add codes.
+          description: One of `paused`, `storage_away`, `not_served`, `counting`, `no_consumer`, `busy`, `leased`, `failing`, `retrying`, `scheduled`, `dying` (moving to the dead-letter queue), `no_items`, `draining`, `schedule_missed`, `schedule_skipped`, `queue_limit`, `tenant_paused`, `tenant_limit`, `group`, `too_many_holds`, `held_back`, `outbox_held` and `outbox_refused`. For callers with the permission `system.health`, it can be the `kind` of a finding about the queue. If the dead-letter queue has items, the last reason is `dead_letters`. If workers keep releasing the same items, it can be `given_back`. The records of the SDKs give `unreadable`, `steps_failing`, `step_failed`, `step_response`, `step_continued` and `step_unreached`. While a node is short of memory, it can be `waiting_for_memory`. If a node has the setting `hold`, it can be `on_hold`. After a release with `hold`, it can be `deliveries_held`. With `strict_order`, it can be `group_blocked`. With push delivery, it can be `endpoint_resting`, `endpoint_failing`, `in_flight`, `push_stalled` or `not_pushed`. Other work without progress has `subscription_stalled`, `transfer_stalled` or `outbox_stalled`. With `keep`, it can be `topic`, `behind`, `subscription_paused`, `subscription_ended` or `subscription_suspect`. If a subscription waits for a queue that has no workers, it can be `source_not_topic`. With workflows, it can be `waiting_for_parts`, `waiting_for_signal`, `sleeping`, `join_blocked` or `schedule_blocked`. For an item, it can also be `waiting`, `redriven`, `gone`, `completed`, `died`, `cancelling`, `cancelled`, `was_redriven`, `split` (waiting for parts), `parts`, or the `obstacle` of a part. Later versions may add codes.
           type: string
           x-protobuf-name: code
           x-protobuf-number: 1
@@ -7246,7 +6756,7 @@ components:
       description: The items of a queue that have had a failed attempt, whether they are now retrying, waiting or leased.
       type: object
       x-protobuf-message: querator.QueueFailures
-      additionalProperties: false
+      additionalProperties: true
       properties:
         causes:
           description: Up to 20 causes, the most frequent first.
@@ -7278,7 +6788,7 @@ components:
     FailureCause:
       type: object
       x-protobuf-message: querator.FailureCause
-      additionalProperties: false
+      additionalProperties: true
       properties:
         cause:
           description: The first line of the errors, with numbers, ids and email addresses masked as `<n>`, `<id>` and `<email>`. Empty for items without an error, usually because their leases expired.
@@ -7302,7 +6812,7 @@ components:
     Schedule:
       type: object
       x-protobuf-message: querator.Schedule
-      additionalProperties: false
+      additionalProperties: true
       properties:
         queue_name:
           type: string
@@ -7480,7 +6990,7 @@ components:
       x-go-name: SchedulesListResponseBody
       type: object
       x-protobuf-message: querator.SchedulesListResponse
-      additionalProperties: false
+      additionalProperties: true
       properties:
         items:
           type: array
@@ -7508,7 +7018,7 @@ components:
       x-go-name: SchedulesRunResponseBody
       type: object
       x-protobuf-message: querator.SchedulesRunResponse
-      additionalProperties: false
+      additionalProperties: true
       properties:
         id:
           description: The id of the new item. If the run was skipped, the id of the earlier item that is not done yet.
@@ -7669,7 +7179,8 @@ components:
       x-go-name: QueuesPutResponseBody
       type: object
       x-protobuf-message: querator.QueuesPutResponse
-      additionalProperties: false
+      additionalProperties: true
+      required: [result]
       properties:
         result:
           description: '`created`, `updated` or `unchanged`.'
@@ -7688,7 +7199,7 @@ components:
     QueueInfo:
       type: object
       x-protobuf-message: querator.QueueInfo
-      additionalProperties: false
+      additionalProperties: true
       properties:
         queue_name:
           type: string
@@ -7880,7 +7391,7 @@ components:
       description: Makes the queue add a job each time a job of one kind dies or is cancelled. The queue needs `keep`.
       type: object
       x-protobuf-message: querator.FailureHandler
-      additionalProperties: false
+      additionalProperties: true
       properties:
         kind:
           description: The kind of the jobs whose failures are handled.
@@ -7912,7 +7423,7 @@ components:
       description: The job for whose failure a failure handler's job was added.
       type: object
       x-protobuf-message: querator.FailedJob
-      additionalProperties: false
+      additionalProperties: true
       properties:
         id:
           description: The id that the job had when it was produced.
@@ -7956,7 +7467,7 @@ components:
       description: A map in a message of its own, so that a request can distinguish an empty map from an absent one.
       type: object
       x-protobuf-message: querator.StringMap
-      additionalProperties: false
+      additionalProperties: true
       properties:
         entries:
           type: object
@@ -7968,7 +7479,7 @@ components:
       description: 'Flow control: concurrency limits, rate limits and fair shares. An update that includes this object replaces all of it; an update without it changes none of it.'
       type: object
       x-protobuf-message: querator.QueueFlow
-      additionalProperties: false
+      additionalProperties: true
       properties:
         max_leased:
           description: 'The concurrency limit: how many items may be leased at a time. Defaults to no limit.'
@@ -8023,7 +7534,7 @@ components:
       description: The fair share and the limits of a tenant.
       type: object
       x-protobuf-message: querator.QueueTenant
-      additionalProperties: false
+      additionalProperties: true
       properties:
         name:
           description: Without a name, the entry applies to each tenant that is not listed.
@@ -8076,7 +7587,7 @@ components:
       description: See queue.pause.
       type: object
       x-protobuf-message: querator.QueuePaused
-      additionalProperties: false
+      additionalProperties: true
       properties:
         lease:
           type: boolean
@@ -8096,7 +7607,7 @@ components:
     PartitionInfo:
       type: object
       x-protobuf-message: querator.PartitionInfo
-      additionalProperties: false
+      additionalProperties: true
       properties:
         partition:
           description: The number of the partition.
@@ -8135,7 +7646,7 @@ components:
       x-go-name: QueuesListResponseBody
       type: object
       x-protobuf-message: querator.QueuesListResponse
-      additionalProperties: false
+      additionalProperties: true
       properties:
         items:
           type: array
@@ -8191,7 +7702,7 @@ components:
       x-go-name: QueuesOverviewResponseBody
       type: object
       x-protobuf-message: querator.QueuesOverviewResponse
-      additionalProperties: false
+      additionalProperties: true
       properties:
         items:
           type: array
@@ -8257,7 +7768,7 @@ components:
     QueueOverview:
       type: object
       x-protobuf-message: querator.QueueOverview
-      additionalProperties: false
+      additionalProperties: true
       properties:
         queue_name:
           description: Empty in the entry for all queues together.
@@ -8489,7 +8000,7 @@ components:
       description: Counts for a display that shows dead items, and items that wait within a workflow, separately.
       type: object
       x-protobuf-message: querator.ExclusiveCounts
-      additionalProperties: false
+      additionalProperties: true
       properties:
         waiting:
           description: Items that wait to be leased.
@@ -8607,7 +8118,7 @@ components:
     QueueNoticeCount:
       type: object
       x-protobuf-message: querator.QueueNoticeCount
-      additionalProperties: false
+      additionalProperties: true
       properties:
         notice:
           type: string
@@ -8624,7 +8135,7 @@ components:
       description: A problem between a node and a storage.
       type: object
       x-protobuf-message: querator.StorageNotice
-      additionalProperties: false
+      additionalProperties: true
       properties:
         notice:
           description: '`away`: the storage has not responded for `seconds`. `slow`: its commits take `seconds`. `clock`: the node''s clock is `seconds` ahead of the database''s clock, or behind it if the value is negative. `history-lost`: the database lost commits in a failover or restore, `seconds` ago. For the following notices, `storage` is the name of an outbox. `outbox_away`: it has not been drained for `seconds`. `outbox_late`: its oldest row has waited for `seconds`, which is at least a minute. `outbox_refused`: it has refused rows. `outbox_stalled`: the rows of a queue have not moved for `seconds`.'
@@ -8664,7 +8175,7 @@ components:
       description: A current problem that a node reports, with its cause and its remedy.
       type: object
       x-protobuf-message: querator.NodeFinding
-      additionalProperties: false
+      additionalProperties: true
       properties:
         kind:
           description: A name for programs, such as `partition_failing`. Later versions may add kinds.
@@ -8801,7 +8312,7 @@ components:
       x-go-name: StorageItemsListResponseBody
       type: object
       x-protobuf-message: querator.StorageItemsListResponse
-      additionalProperties: false
+      additionalProperties: true
       properties:
         items:
           type: array
@@ -8839,7 +8350,7 @@ components:
       x-go-name: StorageItemsImportResponseBody
       type: object
       x-protobuf-message: querator.StorageItemsImportResponse
-      additionalProperties: false
+      additionalProperties: true
       properties:
         items:
           description: One entry for each item in the request, in order.
@@ -8927,7 +8438,7 @@ components:
       x-go-name: StorageItemsRunResponseBody
       type: object
       x-protobuf-message: querator.StorageItemsRunResponse
-      additionalProperties: false
+      additionalProperties: true
       properties:
         skipped:
           description: The ids that were skipped, because their items do not exist or cannot be moved.
@@ -8992,7 +8503,8 @@ components:
     QueueItem:
       type: object
       x-protobuf-message: querator.QueueItem
-      additionalProperties: false
+      additionalProperties: true
+      required: [state, item]
       properties:
         partition:
           description: The number of the partition that holds the item.
@@ -9026,7 +8538,7 @@ components:
           x-protobuf-number: 300
           x-protobuf-type: string
         dead_queue:
-          description: For an item that was dead-lettered, the queue that has its payload.
+          description: For an item that was dead-lettered, the queue that has its payload. If its own queue keeps no record of it, `storage/items.find` returns the `item` and `partition` that it has there.
           type: string
           x-protobuf-name: deadQueue
           x-protobuf-number: 301
@@ -9165,7 +8677,7 @@ components:
       x-go-name: StorageItemsSearchResponseBody
       type: object
       x-protobuf-message: querator.StorageItemsSearchResponse
-      additionalProperties: false
+      additionalProperties: true
       properties:
         items:
           type: array
@@ -9206,7 +8718,8 @@ components:
     FoundItem:
       type: object
       x-protobuf-message: querator.FoundItem
-      additionalProperties: false
+      additionalProperties: true
+      required: [item]
       properties:
         partition:
           type: integer
@@ -9274,7 +8787,7 @@ components:
       description: An item as it is stored. Lists leave out `updated_at` and `dead_deadline`. Only scheduled.list returns `enqueue_at`.
       type: object
       x-protobuf-message: querator.StorageItem
-      additionalProperties: false
+      additionalProperties: true
       properties:
         id:
           type: string
@@ -9648,7 +9161,7 @@ components:
       description: The limits of a namespace; 0 means no limit. Calls that exceed a limit are rejected. Nodes exchange their usage once a second, so a limit can be exceeded by one second's traffic.
       type: object
       x-protobuf-message: querator.Quota
-      additionalProperties: false
+      additionalProperties: true
       properties:
         queues:
           type: integer
@@ -9680,7 +9193,7 @@ components:
     NamespaceInfo:
       type: object
       x-protobuf-message: querator.NamespaceInfo
-      additionalProperties: false
+      additionalProperties: true
       properties:
         name:
           description: At most 256 bytes.
@@ -9733,7 +9246,7 @@ components:
       x-go-name: NamespacesListResponseBody
       type: object
       x-protobuf-message: querator.NamespacesListResponse
-      additionalProperties: false
+      additionalProperties: true
       properties:
         items:
           type: array
@@ -9755,7 +9268,8 @@ components:
     User:
       type: object
       x-protobuf-message: querator.User
-      additionalProperties: false
+      additionalProperties: true
+      required: [id, username]
       properties:
         id:
           type: string
@@ -9817,7 +9331,7 @@ components:
       x-go-name: UserCreateResponseBody
       type: object
       x-protobuf-message: querator.UserCreateResponse
-      additionalProperties: false
+      additionalProperties: true
       properties:
         id:
           type: string
@@ -9846,7 +9360,7 @@ components:
       x-go-name: UsersListResponseBody
       type: object
       x-protobuf-message: querator.UsersListResponse
-      additionalProperties: false
+      additionalProperties: true
       properties:
         items:
           type: array
@@ -9875,7 +9389,8 @@ components:
       description: An API key, without its secret.
       type: object
       x-protobuf-message: querator.APIKeyMetadata
-      additionalProperties: false
+      additionalProperties: true
+      required: [id, prefix]
       properties:
         id:
           type: string
@@ -9997,7 +9512,7 @@ components:
       x-go-name: APIKeyCreateResponseBody
       type: object
       x-protobuf-message: querator.APIKeyCreateResponse
-      additionalProperties: false
+      additionalProperties: true
       properties:
         id:
           type: string
@@ -10049,7 +9564,7 @@ components:
       x-go-name: APIKeysListResponseBody
       type: object
       x-protobuf-message: querator.APIKeysListResponse
-      additionalProperties: false
+      additionalProperties: true
       properties:
         items:
           type: array
@@ -10078,7 +9593,8 @@ components:
       description: A set of permissions that a binding grants to a user.
       type: object
       x-protobuf-message: querator.Role
-      additionalProperties: false
+      additionalProperties: true
+      required: [id, namespace, name]
       properties:
         id:
           type: string
@@ -10134,7 +9650,7 @@ components:
       x-go-name: RoleCreateResponseBody
       type: object
       x-protobuf-message: querator.RoleCreateResponse
-      additionalProperties: false
+      additionalProperties: true
       properties:
         id:
           type: string
@@ -10192,7 +9708,7 @@ components:
       x-go-name: RolesListResponseBody
       type: object
       x-protobuf-message: querator.RolesListResponse
-      additionalProperties: false
+      additionalProperties: true
       properties:
         items:
           type: array
@@ -10220,7 +9736,7 @@ components:
       description: Grants a user the permissions of a role in a namespace. A binding in `_system` applies to all namespaces.
       type: object
       x-protobuf-message: querator.RoleBinding
-      additionalProperties: false
+      additionalProperties: true
       properties:
         id:
           type: string
@@ -10274,7 +9790,7 @@ components:
       x-go-name: RoleBindingCreateResponseBody
       type: object
       x-protobuf-message: querator.RoleBindingCreateResponse
-      additionalProperties: false
+      additionalProperties: true
       properties:
         id:
           type: string
@@ -10342,7 +9858,7 @@ components:
       x-go-name: RoleBindingsListResponseBody
       type: object
       x-protobuf-message: querator.RoleBindingsListResponse
-      additionalProperties: false
+      additionalProperties: true
       properties:
         items:
           type: array
@@ -10372,7 +9888,7 @@ components:
       x-go-name: AccessOverviewResponseBody
       type: object
       x-protobuf-message: querator.AccessOverviewResponse
-      additionalProperties: false
+      additionalProperties: true
       properties:
         keys:
           type: array
@@ -10414,7 +9930,7 @@ components:
       x-go-name: OutboxesListResponseBody
       type: object
       x-protobuf-message: querator.OutboxesListResponse
-      additionalProperties: false
+      additionalProperties: true
       properties:
         items:
           description: The configured outboxes, sorted by name.
@@ -10427,7 +9943,8 @@ components:
       description: A table from which the cluster moves rows into queues. Its rows are counted about every five seconds.
       type: object
       x-protobuf-message: querator.Outbox
-      additionalProperties: false
+      additionalProperties: true
+      required: [name]
       properties:
         name:
           type: string
@@ -10537,7 +10054,7 @@ components:
     OutboxHeldQueue:
       type: object
       x-protobuf-message: querator.OutboxHeldQueue
-      additionalProperties: false
+      additionalProperties: true
       properties:
         queue_name:
           type: string
@@ -10559,7 +10076,7 @@ components:
     OutboxRefusedQueue:
       type: object
       x-protobuf-message: querator.OutboxRefusedQueue
-      additionalProperties: false
+      additionalProperties: true
       properties:
         queue_name:
           description: The value of the rows' `queue` column, which may not be the name of a queue.
@@ -10590,7 +10107,7 @@ components:
       description: The refused rows of one queue whose errors are equal up to the first semicolon.
       type: object
       x-protobuf-message: querator.OutboxRefusal
-      additionalProperties: false
+      additionalProperties: true
       properties:
         rows:
           type: integer
@@ -10614,7 +10131,7 @@ components:
       x-go-name: AccessMeResponseBody
       type: object
       x-protobuf-message: querator.AccessMeResponse
-      additionalProperties: false
+      additionalProperties: true
       properties:
         mode:
           description: '`keys` if API keys are required, and otherwise `open`.'
@@ -10660,7 +10177,7 @@ components:
     AccessGrant:
       type: object
       x-protobuf-message: querator.AccessGrant
-      additionalProperties: false
+      additionalProperties: true
       properties:
         namespace:
           description: '`*` means all namespaces.'
@@ -10707,7 +10224,7 @@ components:
     QueuePartCounts:
       type: object
       x-protobuf-message: querator.QueuePartCounts
-      additionalProperties: false
+      additionalProperties: true
       properties:
         total:
           type: integer
@@ -10731,7 +10248,7 @@ components:
       description: A failed attempt.
       type: object
       x-protobuf-message: querator.QueueAttempt
-      additionalProperties: false
+      additionalProperties: true
       properties:
         attempt:
           type: integer
@@ -10896,7 +10413,7 @@ components:
       x-go-name: QueuePartsResponseBody
       type: object
       x-protobuf-message: querator.QueuePartsResponse
-      additionalProperties: false
+      additionalProperties: true
       properties:
         items:
           description: The selected parts, by number. A page has at most 4 MiB, so only an empty page is the last.
@@ -10929,7 +10446,8 @@ components:
     QueuePart:
       type: object
       x-protobuf-message: querator.QueuePart
-      additionalProperties: false
+      additionalProperties: true
+      required: [state]
       properties:
         part:
           type: integer
@@ -11035,7 +10553,8 @@ components:
       description: Parts that have the same state, queue, obstacle and cause of error.
       type: object
       x-protobuf-message: querator.QueuePartGroup
-      additionalProperties: false
+      additionalProperties: true
+      required: [state]
       properties:
         state:
           description: The state of the parts.
@@ -11143,7 +10662,7 @@ components:
       description: Copies the completed items that a queue keeps into another queue.
       type: object
       x-protobuf-message: querator.Subscription
-      additionalProperties: false
+      additionalProperties: true
       properties:
         queue_name:
           type: string
@@ -11255,7 +10774,7 @@ components:
       x-go-name: SubscriptionsListResponseBody
       type: object
       x-protobuf-message: querator.SubscriptionsListResponse
-      additionalProperties: false
+      additionalProperties: true
       properties:
         items:
           description: Sorted by name.
@@ -11268,7 +10787,7 @@ components:
       description: An entry in an item's history.
       type: object
       x-protobuf-message: querator.ItemEvent
-      additionalProperties: false
+      additionalProperties: true
       properties:
         kind:
           description: '`split`, `died`, `redriven` or `resumed`.'
@@ -11359,7 +10878,7 @@ components:
       x-go-name: QueueCancelResponseBody
       type: object
       x-protobuf-message: querator.QueueCancelResponse
-      additionalProperties: false
+      additionalProperties: true
       properties:
         items:
           description: One entry for each id, in the order of the request.
@@ -11384,7 +10903,8 @@ components:
     QueueCancelledItem:
       type: object
       x-protobuf-message: querator.QueueCancelledItem
-      additionalProperties: false
+      additionalProperties: true
+      required: [state]
       properties:
         id:
           description: The id from the request, or the origin of the item that has the alias.
@@ -11518,7 +11038,7 @@ components:
       x-go-name: QueueCheckpointBatchResponseBody
       type: object
       x-protobuf-message: querator.QueueCheckpointBatchResponse
-      additionalProperties: false
+      additionalProperties: true
       properties:
         items:
           description: One result for each entry, in the order of the request.
@@ -11531,7 +11051,7 @@ components:
       description: The response to one entry of a batch. It has exactly one of its fields.
       type: object
       x-protobuf-message: querator.CheckpointResult
-      additionalProperties: false
+      additionalProperties: true
       properties:
         checkpoint:
           description: The stored checkpoint.
@@ -11549,7 +11069,7 @@ components:
       description: 'A named value of an item: the outcome of a step, the state of a loop, or a signal.'
       type: object
       x-protobuf-message: querator.Checkpoint
-      additionalProperties: false
+      additionalProperties: true
       properties:
         name:
           description: The name of the step or signal.
@@ -11716,7 +11236,7 @@ components:
       x-go-name: QueueCheckpointsResponseBody
       type: object
       x-protobuf-message: querator.QueueCheckpointsResponse
-      additionalProperties: false
+      additionalProperties: true
       properties:
         items:
           description: One page of the item's steps and signals, in the order of their first writes.
@@ -11778,7 +11298,7 @@ components:
       x-go-name: QueuesPlanResponseBody
       type: object
       x-protobuf-message: querator.QueuesPlanResponse
-      additionalProperties: false
+      additionalProperties: true
       properties:
         changes:
           description: One entry for each put, in order.
@@ -11791,7 +11311,8 @@ components:
       description: What one put would do.
       type: object
       x-protobuf-message: querator.PlannedChange
-      additionalProperties: false
+      additionalProperties: true
+      required: [result]
       properties:
         result:
           description: '`created`, `updated`, `unchanged`, `refused`, or `skipped` if the put of a queue that it needs was refused.'

@@ -1,5 +1,8 @@
 package io.querator.client.generate;
 
+import io.querator.client.Call;
+import java.util.HashSet;
+import java.util.Set;
 import static java.util.Comparator.comparingInt;
 
 import com.google.protobuf.Descriptors.Descriptor;
@@ -15,14 +18,26 @@ final class OpenApiSchemas {
   private OpenApiSchemas() {}
 
   static YamlMap generate(ProtoComments comments) {
+    Set<Descriptor> inResponses = new HashSet<>();
+    Call.all().forEach(call -> collect(call.answer().getDescriptorForType(), inResponses));
     YamlMap schemas = new YamlMap();
     for (Descriptor message : QueratorProto.getDescriptor().getMessageTypes()) {
-      schemas.put(message.getName(), schema(message, comments));
+      schemas.put(message.getName(), schema(message, comments, inResponses.contains(message)));
     }
     return schemas;
   }
 
-  private static YamlMap schema(Descriptor message, ProtoComments comments) {
+  /// Adds `message` and all messages that it can contain.
+  private static void collect(Descriptor message, Set<Descriptor> found) {
+    if (found.add(message)) {
+      message.getFields().stream()
+          .filter(field -> field.getType() == FieldDescriptor.Type.MESSAGE)
+          .forEach(field -> collect(field.getMessageType(), found));
+    }
+  }
+
+  /// @param isOpen whether clients must accept further fields, which a later release may send
+  private static YamlMap schema(Descriptor message, ProtoComments comments, boolean isOpen) {
     YamlMap properties = new YamlMap();
     List<FieldDescriptor> fields =
         message.getFields().stream().sorted(comparingInt(FieldDescriptor::getNumber)).toList();
@@ -38,7 +53,7 @@ final class OpenApiSchemas {
     return schema
         .put("type", "object")
         .put("x-protobuf-message", message.getFullName())
-        .putYaml("additionalProperties", false)
+        .putYaml("additionalProperties", isOpen)
         .takeAll(YamlMap.parse(comment.keywords()))
         .put("properties", properties);
   }

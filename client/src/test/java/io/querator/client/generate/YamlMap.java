@@ -49,6 +49,11 @@ record YamlMap(MappingNode node) {
     return remove(key).orElseThrow(() -> new IllegalArgumentException("'" + key + "' is missing"));
   }
 
+  /// Returns the mapping under `key`, which stays in place.
+  YamlMap map(String key) {
+    return new YamlMap((MappingNode) node.getValue().get(keys().indexOf(key)).getValueNode());
+  }
+
   YamlMap takeMap(String key) {
     return new YamlMap((MappingNode) take(key));
   }

@@ -113,7 +113,7 @@ class OpenApiTest {
   @ValueSource(strings = {"/health", "/health/live", "/health/ready"})
   void saysThatAProbeCanFail(String path) {
     assertThat(names(API.path("paths").path(path).at("/get/responses")))
-        .containsExactly("200", "503");
+        .containsExactly("200", "503", "default");
   }
 
   @ParameterizedTest
@@ -171,7 +171,35 @@ class OpenApiTest {
         .forEach(field -> expected.put(field.getJsonName(), describe(field)));
     assertThat(described).isEqualTo(expected);
     assertThat(described.keySet()).containsExactlyElementsOf(expected.keySet());
-    assertThat(schema.path("additionalProperties").asText()).isEqualTo("false");
+    assertThat(described.keySet())
+        .containsAll(schema.path("required").valueStream().map(JsonNode::asText).toList());
+  }
+
+  @ParameterizedTest
+  @MethodSource("calls")
+  void allowsFurtherFieldsOnlyInTheResponseOf(Call<?, ?> call) {
+    assertOpen(schemas().path(call.answer().getDescriptorForType().getName()));
+    String request = call.request().getDescriptorForType().getName();
+    if (request.endsWith("Request")) {
+      assertThat(schemas().path(request).path("additionalProperties")).hasToString("false");
+    }
+  }
+
+  private static void assertOpen(JsonNode schema) {
+    assertThat(schema.path("additionalProperties")).hasToString("true");
+    schema.findParents("$ref").forEach(field -> assertOpen(resolve(field)));
+  }
+
+  @Test
+  void hasWhatGeneratorsOfClientsNeed() {
+    assertThat(API.path("paths").findValues("responses"))
+        .allSatisfy(
+            responses ->
+                assertThat(names(resolve(responses.path("default")).path("content")))
+                    .containsExactly(JSON));
+    assertThat(API.at("/components/securitySchemes/ApiKey/scheme").asText()).isEqualTo("bearer");
+    assertThat(API.path("security")).hasToString("[{\"ApiKey\":[]},{}]");
+    assertThat(QueratorProto.getDescriptor().getOptions().getGoPackage()).isNotEmpty();
   }
 
   private static String describe(JsonNode field) {
@@ -364,16 +392,8 @@ class OpenApiTest {
 
   @ParameterizedTest
   @MethodSource("calls")
-  void hasEveryCodeOf(Call<?, ?> call) {
-    Set<Integer> codes =
-        names(post(call).path("responses")).stream().map(Integer::valueOf).collect(toSet());
-
-    assertThat(codes)
-        .isEqualTo(
-            Stream.of(ReplyCode.values())
-                .filter(code -> code != ReplyCode.NOT_IMPLEMENTED)
-                .map(ReplyCode::code)
-                .collect(toSet()));
+  void hasOneSuccessAndTheErrorsOf(Call<?, ?> call) {
+    assertThat(names(post(call).path("responses"))).containsExactly("200", "default");
     for (Documented message : Documented.of(API, call.path())) {
       assertThat(ReplyCode.of(message.code())).as(message.text()).isPresent();
     }
@@ -382,19 +402,16 @@ class OpenApiTest {
   @Test
   void showsErrorsAsTheyAre() throws InvalidProtocolBufferException {
     Map<Integer, String> texts = new HashMap<>();
-    for (JsonNode response : API.at("/components/responses")) {
-      if (response.at("/content/application~1protobuf/x-protobuf-message").asText().isEmpty()) {
-        continue;
-      }
-      for (JsonNode example : response.at("/content/application~1json/examples")) {
-        Reply.Builder reply = Reply.newBuilder();
-        JsonFormat.parser().merge(example.path("value").toString(), reply);
-        texts.put(reply.getCode(), reply.getCodeText());
-      }
+    JsonNode error = API.at("/components/responses/Error");
+    for (JsonNode example : error.at("/content/application~1json/examples")) {
+      Reply.Builder reply = Reply.newBuilder();
+      JsonFormat.parser().merge(example.path("value").toString(), reply);
+      texts.put(reply.getCode(), reply.getCodeText());
+      assertThat(error.path("description").asText()).contains("* " + reply.getCode() + ": ");
     }
 
     assertThat(texts)
-        .isEqualTo(Stream.of(ReplyCode.values()).collect(toMap(ReplyCode::code, ReplyCode::text)));
+        .isEqualTo(Stream.of(ReplyCode.values()).filter(code -> code != ReplyCode.OK).collect(toMap(ReplyCode::code, ReplyCode::text)));
   }
 
   @Test

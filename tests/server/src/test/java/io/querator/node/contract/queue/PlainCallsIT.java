@@ -1,5 +1,6 @@
 package io.querator.node.contract.queue;
 
+import io.querator.node.api.ApiDescription;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
@@ -64,6 +65,22 @@ final class PlainCallsIT {
     assertThat(handled).containsExactly(1, 2);
     assertThat(queue.total()).isZero();
     assertThat(reply.toString()).endsWith("\"partition\":0,\"items\":[]}");
+  }
+
+  @Test
+  void responsesHaveTheFieldsThatOpenApiRequires() {
+    assertRequired("Reply", worker.ok("queue.produce", "'items':[{}]"));
+    JsonNode leased = worker.ok("queue.lease", "");
+    assertRequired("QueueLeaseResponse", leased);
+    assertRequired("QueueLeaseItem", leased.at("/items/0"));
+    assertRequired("QueueLeaseResponse", worker.ok("queue.next", ""));
+    assertRequired("QueueExtendResponse", worker.ok("queue.extend", "'ids':[%s]", leased.at("/items/0/id")));
+  }
+
+  private static void assertRequired(String schema, JsonNode message) {
+    assertThat(ApiDescription.API.at("/components/schemas/" + schema + "/required"))
+        .isNotEmpty()
+        .allMatch(field -> message.has(field.asText()));
   }
 
   @Test
