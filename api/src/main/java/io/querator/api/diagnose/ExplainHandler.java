@@ -116,6 +116,7 @@ public record ExplainHandler(
           .setFailures(failures.of(queue, condition.stats(), FAILURES, context));
     }
     workers.writeForQueue(answer, queue, condition, context);
+    DeadItemReasons.ofDeadLetters(answer.getFigures()).ifPresent(answer::addReasons);
     CommandAdvice.write(answer);
     return answer.build();
   }

@@ -47,13 +47,16 @@ public final class FindItemHandler implements CallHandler<StorageItemsFindReques
     return partition;
   }
 
-  /// Like [#handle], and also finds a job whose outbox row has just been committed.
+  /// Like [#handle], and also finds a job whose outbox row has just been committed, or that only
+  /// the dead-letter queue has.
   CallHandler<StorageItemsFindRequest, QueueItem> with(AfterOutbox afterOutbox) {
     return (request, context) -> {
-      if (request.getAlias().isEmpty() && !request.getAfterOutbox()) {
-        return handle(request, context);
-      }
       ServedQueue queue = queues.find(request.getQueueName(), context.access());
+      if (request.getAlias().isEmpty() && !request.getAfterOutbox()) {
+        return findById(queue, request, context)
+            .or(() -> deadLetter(queue, request, context))
+            .orElseThrow(() -> Refusals.noItem(request.getId()));
+      }
       if (request.getAfterOutbox()) {
         afterOutbox.await(queue, request.getAlias(), context, timeout(request));
       }
@@ -79,15 +82,39 @@ public final class FindItemHandler implements CallHandler<StorageItemsFindReques
     if (!request.getAlias().isEmpty()) {
       return locateAndRead(queue, request, context).orElseThrow(() -> unknownAlias(request));
     }
+    return findById(queue, request, context).orElseThrow(() -> Refusals.noItem(request.getId()));
+  }
+
+  /// A job arrives in the dead-letter queue before it leaves its own queue, so it must be looked
+  /// for in this order. The caller needs the call's permission for both queues.
+  private Optional<QueueItem> deadLetter(
+      ServedQueue queue, StorageItemsFindRequest request, RequestContext context) {
+    String name = queue.settings().deadQueue();
+    ServedQueue dead = name.isEmpty() ? null : queues.seek(name, true);
+    if (dead == null || !context.access().may(dead.record().namespace(), name)) {
+      return Optional.empty();
+    }
+    return findById(dead, request.toBuilder().setQueueName(name).build(), context)
+        .filter(letter -> letter.getItem().getDeadFrom().equals(queue.name()))
+        .map(
+            letter ->
+                letter.toBuilder()
+                    .setState("dead")
+                    .setStatus("dead")
+                    .setDeadQueue(name)
+                    .setItem(letter.getItem().toBuilder().clearStatus().setPhase("dead"))
+                    .build());
+  }
+
+  private Optional<QueueItem> findById(
+      ServedQueue queue, StorageItemsFindRequest request, RequestContext context) {
     ItemId id = ItemSearches.id(request.getId());
-    Optional<QueueItem> found =
-        jobs.needsLookup(queue)
+    return jobs.needsLookup(queue)
             ? locateAndRead(queue, request, context)
             : candidates(queue, id).stream()
                 .map(slot -> partition.on(queue, slot, request, context, timeout(request)))
                 .filter(QueueItem::hasItem)
                 .findFirst();
-    return found.orElseThrow(() -> Refusals.noItem(id.toString()));
   }
 
   /// Starts again if the job moves between the two steps.

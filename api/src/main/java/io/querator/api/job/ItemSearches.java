@@ -1,5 +1,6 @@
 package io.querator.api.job;
 
+import io.querator.api.codec.Hint;
 import io.querator.api.Refusals;
 import io.querator.api.field.RefusedIds;
 import io.querator.queue.ItemId;
@@ -13,13 +14,19 @@ public final class ItemSearches {
   /// The default timeout of a search.
   public static final Duration TIMEOUT = Duration.ofSeconds(10);
 
+  private static final Hint NO_ID =
+      new Hint(
+          "",
+          "this is not an id; to find an item by its reference, use storage/items.search or querator items --reference",
+          "");
+
   private ItemSearches() {}
 
   public static ItemId id(String text) {
     try {
       return ItemId.parse(text);
     } catch (ItemId.MalformedException e) {
-      throw Refusals.invalid(RefusedIds.malformed(text, e));
+      throw Refusals.invalid(RefusedIds.malformed(text, e), NO_ID.details());
     }
   }
 

@@ -14,8 +14,18 @@ import java.util.function.Supplier;
 
 /// Finds items by their current id, their origin or their alias.
 public record ItemLookup(QueratorClient client, String queue) {
-  /// @return empty if the queue has no such item
+  /// @return empty if the queue itself has no such item
   public Optional<QueueItem> find(String id) {
+    return findOrDeadLetter(id).filter(found -> !isInDeadQueue(found));
+  }
+
+  /// A kept record has no `dead_from`, and an item that has yet to move has another phase.
+  private boolean isInDeadQueue(QueueItem found) {
+    return found.getItem().getPhase().equals("dead") && found.getItem().getDeadFrom().equals(queue);
+  }
+
+  /// Like [#find], and also finds a dead item that only the dead-letter queue has.
+  public Optional<QueueItem> findOrDeadLetter(String id) {
     var request = StorageItemsFindRequest.newBuilder().setQueueName(queue).setId(id);
     return ifFound(() -> client.findItem(request.build()));
   }

@@ -22,14 +22,14 @@ record RepairPlanner(QueratorClient client, String queue, QueueItem job) {
   static RepairPlanner of(ItemLookup lookup, String id) {
     QueueItem job =
         lookup
-            .find(id)
+            .findOrDeadLetter(id)
             .or(() -> deadLetter(lookup, id))
             .orElseThrow(
                 () -> new CommandFailure(ExitStatus.FAILED, lookup.queue() + " has no item " + id));
     return new RepairPlanner(lookup.client(), lookup.queue(), job);
   }
 
-  /// Finds a dead job of which its own queue keeps no record.
+  /// Previous release: its nodes do not find a dead job of which its own queue keeps no record.
   private static Optional<QueueItem> deadLetter(ItemLookup lookup, String id) {
     String deadQueue = QueueList.info(lookup.client(), lookup.queue()).getDeadQueue();
     return deadQueue.isEmpty()

@@ -7,7 +7,7 @@ import { count, visible } from '../shared/format.js';
 import { nothingHere } from '../shared/widgets.js';
 import { instead, link } from '../frame/router.js';
 import { searchLink } from '../data/item-search.js';
-import { itemLink } from '../shared/states.js';
+import { holderOf, itemLink } from '../shared/states.js';
 
 /** @typedef {{id: string} | {alias: string}} Name */
 
@@ -21,8 +21,8 @@ const GUESSES_MAX = 50;
 /** @param {Name} name @param {AbortSignal} signal */
 const inQueue = (name, signal) => async (/** @type {string} */ queue) => {
   try {
-    const { item } = await call('storage/items.find', { queue_name: queue, ...name, request_timeout: '2s' }, signal);
-    return item ? [itemLink(queue, item)] : [];
+    const found = await call('storage/items.find', { queue_name: queue, ...name, request_timeout: '2s' }, signal);
+    return found.item ? [itemLink(holderOf(queue, found), found.item)] : [];
   } catch (problem) {
     if (problem instanceof Refusal && problem.code < 500) {
       return []; // it is not there, or could not be found in time

@@ -4,7 +4,7 @@ import { html } from '../lit-html.js';
 import { Refusal, call } from '../data/api.js';
 import { told } from '../dialogs/dialog.js';
 import { may } from '../data/permissions.js';
-import { currentError, itemLink, stateOf, stateTag } from './states.js';
+import { currentError, holderOf, itemLink, stateOf, stateTag } from './states.js';
 
 /** @typedef {import('../types.js').Schedule} Schedule */
 /** @typedef {{queue?: string, found?: import('../types.js').QueueItem, problem?: string}} Run */
@@ -16,7 +16,10 @@ const SPARING = 20;
 async function lookUp(queues, id, signal) {
   for (const queue of queues) {
     try {
-      return { queue, found: await call('storage/items.find', { queue_name: queue, id, request_timeout: '1s' }, signal) };
+      const found = await call('storage/items.find', { queue_name: queue, id, request_timeout: '1s' }, signal);
+      if (holderOf(queue, found) === queue) {
+        return { queue, found };
+      }
     } catch (problem) {
       if (!signal.aborted && !(problem instanceof Refusal && problem.message.startsWith('invalid storage id;'))) {
         return { problem: told(problem) };

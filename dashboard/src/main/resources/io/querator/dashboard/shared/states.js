@@ -59,6 +59,9 @@ export function linkedId(item) {
   return (isIndexed && item.origin) || item.id;
 }
 
+/** The queue that has the item which a lookup in `queue` has returned. @param {string} queue @param {import('../types.js').QueueItem} found */
+export const holderOf = (queue, { item, dead_queue }) => (item.phase === 'dead' && item.dead_from === queue && dead_queue) || queue;
+
 /** A link with the current id also has the origin, which finds the item after a retry. @param {string} queue @param {StorageItem} item */
 export const itemLink = (queue, item) => link(['item', queue, linkedId(item)], { origin: linkedId(item) === item.origin ? undefined : item.origin });
 

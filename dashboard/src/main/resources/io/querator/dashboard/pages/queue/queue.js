@@ -37,9 +37,9 @@ const LINKED = new Set(['group_blocked', 'join_blocked', 'schedule_blocked', 'wa
 /** Reasons whose like are in the tables below. */
 const TABLED = new Set(['tenant_paused', 'tenant_limit', 'group', 'group_blocked', 'endpoint_resting', 'endpoint_failing']);
 
-/** Of those, one of a kind is enough. @param {Seen} why */
+/** Of those, one of a kind is enough. The counts already show the dead letters. @param {Seen} why */
 const told = ({ reasons: all, line }) =>
-  all.filter(({ code }) => code !== 'scheduled' || line.delayed > 0).filter(({ code }, index) => (code === 'held_back' ? !all.some(other => TABLED.has(other.code)) : !TABLED.has(code) || all.findIndex(other => other.code === code) === index));
+  all.filter(({ code }) => code !== 'dead_letters' && (code !== 'scheduled' || line.delayed > 0)).filter(({ code }, index) => (code === 'held_back' ? !all.some(other => TABLED.has(other.code)) : !TABLED.has(code) || all.findIndex(other => other.code === code) === index));
 
 /** Whether failures are the first thing to know about the queue. @param {Seen} why */
 const fails = ({ line }) => Boolean(line.notices?.some(notice => ['endpoint_resting', 'group_blocked', 'stuck', 'failing', 'retrying'].includes(notice)));

@@ -1,5 +1,6 @@
 package io.querator.node.contract.api;
 
+import io.querator.client.message.QueueExplainRequest;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
@@ -123,7 +124,17 @@ class FindItemIT {
     QueueItem found = find(dead, id);
     assertThat(found.getState()).isEqualTo("waiting");
     assertThat(found.getItem().getDeadFrom()).isEqualTo(queue.name());
-    assertThat(refusal(queue, id)).isEqualTo("invalid storage id; '" + id + "' does not exist");
+    assertThat(find(queue, id))
+        .isEqualTo(found.toBuilder().setState("dead").setStatus("dead").setDeadQueue(dead.name()).setItem(found.getItem().toBuilder().setPhase("dead")).build());
+    TestQueue neighbour = server.queue(info -> info.setDeadQueue(dead.name()));
+    assertThat(refusal(neighbour, id)).isEqualTo("invalid storage id; '" + id + "' does not exist");
+    QueueExplainRequest.Builder explain = QueueExplainRequest.newBuilder().setQueueName(queue.name());
+    await()
+        .untilAsserted(() ->
+            assertThat(server.api().ok(Call.QUEUE_EXPLAIN, explain).getReasonsList().getLast().getText())
+                .isEqualTo("The dead-letter queue '" + dead.name() + "' has 1 item."));
+    assertThat(server.api().refused(Call.QUEUE_EXPLAIN, explain.setId("order-17")).getDetailsMap())
+        .hasEntrySatisfying("advice", advice -> assertThat(advice).contains("by its reference"));
   }
 
   private String refusal(TestQueue queue, String id) {
