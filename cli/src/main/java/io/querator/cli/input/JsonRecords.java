@@ -71,7 +71,7 @@ record JsonRecords(Source source, Set<String> columns) implements Records {
       throws IOException {
     StringWriter payload = new StringWriter();
     try (JsonGenerator writer = JSON.createGenerator(payload)) {
-      copyToken(parser, writer);
+      Json.copyToken(parser, writer);
       while (!writer.getOutputContext().inRoot()) {
         JsonStreamContext written = writer.getOutputContext();
         boolean isColumn =
@@ -82,7 +82,7 @@ record JsonRecords(Source source, Set<String> columns) implements Records {
         if (isColumn) {
           values.put(parser.currentName(), columnValue(parser, line));
         }
-        copyToken(parser, writer);
+        Json.copyToken(parser, writer);
         if (payload.getBuffer().length() > source.recordChars()) {
           throw source.error(
               line,
@@ -100,13 +100,5 @@ record JsonRecords(Source source, Set<String> columns) implements Records {
           line, "'" + parser.currentName() + "' must be a string or a number for --column");
     }
     return parser.currentToken() == JsonToken.VALUE_NULL ? "" : parser.getText();
-  }
-
-  private static void copyToken(JsonParser parser, JsonGenerator writer) throws IOException {
-    if (parser.currentToken().isNumeric()) {
-      writer.writeNumber(parser.getText());
-    } else {
-      writer.copyCurrentEvent(parser);
-    }
   }
 }

@@ -1,5 +1,6 @@
 package io.querator.cli.item;
 
+import io.querator.cli.text.TimeArgument;
 import com.google.protobuf.ByteString;
 import io.querator.cli.input.InputRecord;
 import io.querator.cli.text.UsageException;
@@ -16,15 +17,17 @@ import picocli.CommandLine.Option;
 /// Takes the fields of an item from the columns of a CSV row, or from the keys of a JSON object.
 final class ColumnOptions {
   private static final String PAYLOAD = "payload";
+  private static final String ENQUEUE_AT = "enqueue-at";
+  private static final String DELAY = "delay";
   private static final List<String> FIELDS =
-      List.of(PAYLOAD, "tenant", "group", "reference", "kind", "priority", "unique-key", "alias");
+      List.of(PAYLOAD, "tenant", "group", "reference", "kind", "priority", "unique-key", "alias", ENQUEUE_AT, DELAY);
 
   @Option(
       names = "--column",
       paramLabel = "FIELD=NAME",
       description =
           "take a field from a CSV column or a JSON key: tenant, group, reference, kind, priority,"
-              + " unique-key, alias or payload; can be repeated")
+              + " unique-key, alias, enqueue-at, delay or payload; can be repeated")
   private List<String> arguments = new ArrayList<>();
 
   private @Nullable Map<String, String> parsed;
@@ -49,15 +52,20 @@ final class ColumnOptions {
           throw new UsageException("--column names " + field + " twice");
         }
       }
+      if (columns.containsKey(ENQUEUE_AT) && columns.containsKey(DELAY)) {
+        throw new UsageException("--column takes either enqueue-at or delay, not both");
+      }
       parsed = columns;
     }
     return parsed;
   }
 
-  /// Sets each field that a column will supply, so that the other options can be checked before the
+  /// Sets the fields that columns will supply, apart from times, so that the other options can be checked before the
   /// input is read.
   QueueProduceItem.Builder withPlaceholders(QueueProduceItem.Builder item) {
-    columnsByField().keySet().forEach(field -> set(item, field, "1"));
+    columnsByField().keySet().stream()
+        .filter(field -> !field.equals(ENQUEUE_AT) && !field.equals(DELAY))
+        .forEach(field -> set(item, field, "1"));
     return item;
   }
 
@@ -91,6 +99,8 @@ final class ColumnOptions {
       case "kind" -> item.setKind(value.strip());
       case "priority" -> item.setPriority(priority(value.strip()));
       case "unique-key" -> item.setUniqueKey(value.strip());
+      case ENQUEUE_AT -> item.clearDelay().setEnqueueAt(TimeArgument.parse(field, value.strip()));
+      case DELAY -> item.setDelay(ItemJson.delay(value.strip()));
       default -> throw new IllegalStateException("unknown field " + field);
     }
   }

@@ -1,5 +1,6 @@
 package io.querator.cli.item;
 
+import java.util.stream.Stream;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import com.fasterxml.jackson.core.JsonParser;
@@ -31,7 +32,7 @@ import java.util.function.Consumer;
 /// An item as `items`, `tail` and `export` print it, and as `import` reads it.
 public final class ItemJson {
   private static final String FIELDS =
-      "an item has utf8 or bytes (base64), and may have kind, reference, alias, encoding, headers, attributes, trace_header, deduplication_id, priority, tenant, group, unique_key, unique_scope, unique, replace, protect_started, max_delay, and enqueue_at or delay";
+      "an item has json, utf8 or bytes (base64), and may have kind, reference, alias, encoding, headers, attributes, trace_header, deduplication_id, priority, tenant, group, unique_key, unique_scope, unique, replace, protect_started, max_delay, and enqueue_at or delay";
 
   private static final String ATTRIBUTES =
       "attributes must be a list of objects with name, type, and text or bytes (base64)";
@@ -122,7 +123,7 @@ public final class ItemJson {
       for (JsonToken token = parser.nextToken(); token != null; token = parser.nextToken()) {
         if (token != JsonToken.START_ARRAY && token != JsonToken.END_ARRAY) {
           int line = parser.currentTokenLocation().getLineNr();
-          JsonNode json = Json.mapper().readTree(parser);
+          JsonNode json = readItem(parser);
           try {
             taker.accept(Batches.checked(item(json)));
           } catch (UsageException e) {
@@ -136,8 +137,28 @@ public final class ItemJson {
     }
   }
 
+  /// Reads the value of `json` as text, because a tree would round its numbers.
+  private static JsonNode readItem(JsonParser parser) throws IOException {
+    if (parser.currentToken() != JsonToken.START_OBJECT) {
+      return Json.mapper().readTree(parser);
+    }
+    ObjectNode item = Json.object();
+    for (String name = parser.nextFieldName(); name != null; name = parser.nextFieldName()) {
+      parser.nextToken();
+      if (name.equals("json")) {
+        item.put(name, Json.copyValue(parser));
+      } else {
+        item.set(name, Json.mapper().readTree(parser));
+      }
+    }
+    if (item.path("json").asText().equals("null") && (item.hasNonNull("utf8") || item.hasNonNull("bytes"))) {
+      item.remove("json");
+    }
+    return item;
+  }
+
   private static QueueProduceItem item(JsonNode json) {
-    if (json.hasNonNull("utf8") == json.hasNonNull("bytes")
+    if (Stream.of("json", "utf8", "bytes").filter(json::hasNonNull).count() != 1
         || (json.hasNonNull("enqueue_at") && json.hasNonNull("delay"))) {
       throw new UsageException(FIELDS + ". To make each line a payload, use querator produce");
     }
@@ -146,6 +167,9 @@ public final class ItemJson {
       if (!HISTORY.contains(field.getKey()) && !field.getValue().isNull()) {
         set(item, field);
       }
+    }
+    if (json.has("json") && item.getEncoding().isEmpty()) {
+      item.setEncoding("json");
     }
     // an export may hold several items with one key, and importing it must not drop any
     if (json.has("origin") && !item.getUniqueKey().isEmpty() && item.getUnique().isEmpty()) {
@@ -156,19 +180,12 @@ public final class ItemJson {
 
   private static void set(QueueProduceItem.Builder item, Map.Entry<String, JsonNode> field) {
     switch (field.getKey()) {
-      case "utf8" -> item.setBytes(ByteString.copyFromUtf8(text(field)));
+      case "json", "utf8" -> item.setBytes(ByteString.copyFromUtf8(text(field)));
       case "bytes" -> item.setBytes(base64(text(field)));
       case "kind" -> item.setKind(text(field));
       case "reference" -> item.setReference(text(field));
       case "encoding" -> item.setEncoding(text(field));
-      case "delay" ->
-          item.setDelay(
-              GoDuration.format(
-                  DurationArgument.within(
-                      "delay",
-                      DurationArgument.parse(text(field)),
-                      Duration.ZERO,
-                      Limits.DELAY_MAX)));
+      case "delay" -> item.setDelay(delay(text(field)));
       case "enqueue_at" -> item.setEnqueueAt(TimeArgument.parse("enqueue_at", text(field)));
       case "priority" -> {
         if (!field.getValue().canConvertToExactIntegral() || !field.getValue().canConvertToInt()) {
@@ -206,6 +223,12 @@ public final class ItemJson {
       }
       default -> throw new UsageException("there is no field '" + field.getKey() + "'; " + FIELDS);
     }
+  }
+
+  /// Converts a delay as a user has written it to the API's form.
+  static String delay(String text) {
+    return GoDuration.format(
+        DurationArgument.within("delay", DurationArgument.parse(text), Duration.ZERO, Limits.DELAY_MAX));
   }
 
   private static ItemAttribute attribute(JsonNode json) {

@@ -104,6 +104,29 @@ public final class Json {
     };
   }
 
+  /// Returns the value that begins with the parser's current token as compact text, with all digits
+  /// of its numbers.
+  public static String copyValue(JsonParser parser) throws IOException {
+    StringWriter text = new StringWriter();
+    try (JsonGenerator writer = STREAMS.createGenerator(text)) {
+      copyToken(parser, writer);
+      while (!writer.getOutputContext().inRoot()) {
+        parser.nextToken();
+        copyToken(parser, writer);
+      }
+    }
+    return text.toString();
+  }
+
+  /// Copies the parser's current token. A number keeps its spelling.
+  public static void copyToken(JsonParser parser, JsonGenerator writer) throws IOException {
+    if (parser.currentToken().isNumeric()) {
+      writer.writeNumber(parser.getText());
+    } else {
+      writer.copyCurrentEvent(parser);
+    }
+  }
+
   public static ObjectNode of(Message message) {
     ObjectNode object = object();
     for (FieldDescriptor field : message.getDescriptorForType().getFields()) {

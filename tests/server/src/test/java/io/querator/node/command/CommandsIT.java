@@ -487,6 +487,31 @@ final class CommandsIT {
   }
 
   @Test
+  void takesDueTimesFromAColumn() {
+    user.ok("queues create due");
+    byte[] rows = "id,at,after\n1,2031-01-31 10:00:00+01:00,2d\n2,,\n".getBytes(UTF_8);
+
+    Ended delayed = user.pipe(rows, "produce due --column delay=after --dry-run -o json").with(0);
+    Ended wrong = user.pipe(rows, "produce due --column enqueue-at=after").with(2);
+    user.pipe(rows, "produce due --column enqueue_at=at --delay 1h").with(0);
+
+    assertThat(delayed.each("delay")).containsExactly("48h0m0s", "");
+    assertThat(wrong.err()).contains("line 2: enqueue-at must be a time with its zone");
+    assertThat(user.items("due", "enqueue_at")).hasSize(2).containsOnlyOnce("2031-01-31T09:00:00Z");
+  }
+
+  @Test
+  void importsJsonPayloadsWithAllTheirDigits() {
+    user.ok("queues create digits");
+    String items = "{\"json\": {\"a\": [1.10, 1e400]}, \"kind\": null}\n{\"json\": null}\n";
+
+    user.pipe(items.getBytes(UTF_8), "import digits").with(0);
+
+    assertThat(user.items("digits", "utf8")).containsExactlyInAnyOrder("{\"a\":[1.10,1e400]}", "null");
+    assertThat(user.items("digits", "encoding")).containsOnly("json");
+  }
+
+  @Test
   void producesAJsonArrayFromAPipeOnlyIfItIsComplete() {
     user.ok("queues create array");
     String open = "[\n" + "  {\"to\": \"ann\", \"id\": 7},\n".repeat(1500);
