@@ -133,7 +133,7 @@ echo "queue       $queue at $url"
 
 # One request a line, as large as is allowed. With its idempotency key a repeated request adds nothing.
 jq -cn --arg queue "$queue" --argjson most "$produce_lines" --argjson bytes "$produce_bytes" '
-  def request($items): {queue_name: $queue, request_timeout: "1m", idempotency_key: "\($queue)-\($items[0].reference)", items: $items};
+  def request($items): {queue_name: $queue, idempotency_key: "\($queue)-\($items[0].reference)", items: $items};
   foreach (inputs, null) as $item ({items: [], size: 0, out: null};
     ($item | tojson | utf8bytelength) as $size
     | if $item == null then .out = .items
@@ -185,7 +185,7 @@ consume() {
       mv "$work/holds" "$work/held"
       read -r <>"$work/never" # until it is killed
     fi
-    jq -c --arg queue "$queue" '{queue_name: $queue, request_timeout: "1m", ids: [.items[].id]}' \
+    jq -c --arg queue "$queue" '{queue_name: $queue, ids: [.items[].id]}' \
       "$work/leased.$number" >"$work/complete.$number"
     call_until_done /v1/queue.complete "$work/answer.$number" "$work/complete.$number" || return 1
     jq '.items[].reference | tonumber' "$work/leased.$number" >>"$work/completed.$number"

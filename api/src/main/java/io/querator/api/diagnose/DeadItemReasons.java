@@ -1,18 +1,18 @@
 package io.querator.api.diagnose;
 
-import io.querator.service.stats.Remedies;
-import io.querator.client.message.QueueOverview;
-import java.util.List;
 import io.querator.api.queue.AutomaticDeadQueues;
+import io.querator.client.message.QueueOverview;
 import io.querator.client.message.QueueReason;
 import io.querator.service.stats.QueueStats;
+import io.querator.service.stats.Remedies;
 import io.querator.storage.catalog.QueueRecord;
+import java.util.List;
 import java.util.Optional;
 
 /// Explains where a queue's dead items are.
 record DeadItemReasons(AutomaticDeadQueues deadQueues) {
-  /// Points to the dead-letter queue if that has items, which a queue that looks empty may have lost
-  /// to it.
+  /// Points to the dead-letter queue if that has items, which a queue that looks empty may have
+  /// lost to it.
   static Optional<QueueReason> ofDeadLetters(QueueOverview figures) {
     if (figures.getDead() == 0) {
       return Optional.empty();
@@ -22,7 +22,8 @@ record DeadItemReasons(AutomaticDeadQueues deadQueues) {
             "dead_letters",
             figures.getDead(),
             "The dead-letter queue %s has %s."
-                .formatted(Words.quoted(figures.getDeadQueue()), Words.count(figures.getDead(), "item")),
+                .formatted(
+                    Words.quoted(figures.getDeadQueue()), Words.count(figures.getDead(), "item")),
             "To see why they died, run "
                 + Remedies.command("redrive", " --dry-run", List.of(figures.getDeadQueue()))
                 + "."));

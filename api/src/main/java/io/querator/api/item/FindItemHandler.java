@@ -96,25 +96,24 @@ public final class FindItemHandler implements CallHandler<StorageItemsFindReques
     }
     return findById(dead, request.toBuilder().setQueueName(name).build(), context)
         .filter(letter -> letter.getItem().getDeadFrom().equals(queue.name()))
-        .map(
-            letter ->
-                letter.toBuilder()
-                    .setState("dead")
-                    .setStatus("dead")
-                    .setDeadQueue(name)
-                    .setItem(letter.getItem().toBuilder().clearStatus().setPhase("dead"))
-                    .build());
+        .map(letter ->
+            letter.toBuilder()
+                .setState("dead")
+                .setStatus("dead")
+                .setDeadQueue(name)
+                .setItem(letter.getItem().toBuilder().clearStatus().setPhase("dead"))
+                .build());
   }
 
   private Optional<QueueItem> findById(
       ServedQueue queue, StorageItemsFindRequest request, RequestContext context) {
     ItemId id = ItemSearches.id(request.getId());
     return jobs.needsLookup(queue)
-            ? locateAndRead(queue, request, context)
-            : candidates(queue, id).stream()
-                .map(slot -> partition.on(queue, slot, request, context, timeout(request)))
-                .filter(QueueItem::hasItem)
-                .findFirst();
+        ? locateAndRead(queue, request, context)
+        : candidates(queue, id).stream()
+            .map(slot -> partition.on(queue, slot, request, context, timeout(request)))
+            .filter(QueueItem::hasItem)
+            .findFirst();
   }
 
   /// Starts again if the job moves between the two steps.

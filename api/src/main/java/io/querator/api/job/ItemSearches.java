@@ -1,7 +1,7 @@
 package io.querator.api.job;
 
-import io.querator.api.codec.Hint;
 import io.querator.api.Refusals;
+import io.querator.api.codec.Hint;
 import io.querator.api.field.RefusedIds;
 import io.querator.queue.ItemId;
 import io.querator.queue.Outcome;

@@ -1,8 +1,8 @@
 package io.querator.cli.item;
 
-import io.querator.cli.text.TimeArgument;
 import com.google.protobuf.ByteString;
 import io.querator.cli.input.InputRecord;
+import io.querator.cli.text.TimeArgument;
 import io.querator.cli.text.UsageException;
 import io.querator.client.message.QueueProduceItem;
 import java.util.ArrayList;
@@ -20,7 +20,17 @@ final class ColumnOptions {
   private static final String ENQUEUE_AT = "enqueue-at";
   private static final String DELAY = "delay";
   private static final List<String> FIELDS =
-      List.of(PAYLOAD, "tenant", "group", "reference", "kind", "priority", "unique-key", "alias", ENQUEUE_AT, DELAY);
+      List.of(
+          PAYLOAD,
+          "tenant",
+          "group",
+          "reference",
+          "kind",
+          "priority",
+          "unique-key",
+          "alias",
+          ENQUEUE_AT,
+          DELAY);
 
   @Option(
       names = "--column",
@@ -60,8 +70,8 @@ final class ColumnOptions {
     return parsed;
   }
 
-  /// Sets the fields that columns will supply, apart from times, so that the other options can be checked before the
-  /// input is read.
+  /// Sets the fields that columns will supply, apart from times, so that the other options can be
+  /// checked before the input is read.
   QueueProduceItem.Builder withPlaceholders(QueueProduceItem.Builder item) {
     columnsByField().keySet().stream()
         .filter(field -> !field.equals(ENQUEUE_AT) && !field.equals(DELAY))

@@ -1,6 +1,5 @@
 package io.querator.cli.item;
 
-import java.util.stream.Stream;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import com.fasterxml.jackson.core.JsonParser;
@@ -28,6 +27,7 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
 import java.util.function.Consumer;
+import java.util.stream.Stream;
 
 /// An item as `items`, `tail` and `export` print it, and as `import` reads it.
 public final class ItemJson {
@@ -151,7 +151,8 @@ public final class ItemJson {
         item.set(name, Json.mapper().readTree(parser));
       }
     }
-    if (item.path("json").asText().equals("null") && (item.hasNonNull("utf8") || item.hasNonNull("bytes"))) {
+    if (item.path("json").asText().equals("null")
+        && (item.hasNonNull("utf8") || item.hasNonNull("bytes"))) {
       item.remove("json");
     }
     return item;
@@ -228,7 +229,8 @@ public final class ItemJson {
   /// Converts a delay as a user has written it to the API's form.
   static String delay(String text) {
     return GoDuration.format(
-        DurationArgument.within("delay", DurationArgument.parse(text), Duration.ZERO, Limits.DELAY_MAX));
+        DurationArgument.within(
+            "delay", DurationArgument.parse(text), Duration.ZERO, Limits.DELAY_MAX));
   }
 
   private static ItemAttribute attribute(JsonNode json) {

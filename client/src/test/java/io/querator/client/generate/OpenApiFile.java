@@ -36,7 +36,10 @@ final class OpenApiFile {
     for (String path : paths.keys()) {
       YamlMap methods = paths.map(path);
       for (String method : methods.keys()) {
-        methods.map(method).map("responses").putYaml("default", "{$ref: '#/components/responses/Error'}");
+        methods
+            .map(method)
+            .map("responses")
+            .putYaml("default", "{$ref: '#/components/responses/Error'}");
       }
     }
   }
@@ -77,9 +80,7 @@ final class OpenApiFile {
         .put("x-body-max-text", call.bodyLimit().text())
         .putYaml("parameters", parameters(entry))
         .put("requestBody", requestBody)
-        .put(
-            "responses",
-            new YamlMap().put("200", success(call, entry)))
+        .put("responses", new YamlMap().put("200", success(call, entry)))
         .put("x-messages", entry.take("errors"));
   }
 

@@ -1,17 +1,17 @@
 package io.querator.client.generate;
 
-import io.querator.client.Call;
-import java.util.HashSet;
-import java.util.Set;
 import static java.util.Comparator.comparingInt;
 
 import com.google.protobuf.Descriptors.Descriptor;
 import com.google.protobuf.Descriptors.FieldDescriptor;
 import com.google.protobuf.Timestamp;
+import io.querator.client.Call;
 import io.querator.client.generate.ProtoComments.Comment;
 import io.querator.client.message.QueratorProto;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Locale;
+import java.util.Set;
 
 /// Generates the JSON Schema of each message for `openapi.yaml`.
 final class OpenApiSchemas {

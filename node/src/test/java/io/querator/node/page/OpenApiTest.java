@@ -3,7 +3,6 @@ package io.querator.node.page;
 import static io.querator.node.api.ApiDescription.API;
 import static io.querator.node.api.ApiDescription.resolve;
 import static java.util.stream.Collectors.toMap;
-import static java.util.stream.Collectors.toSet;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
@@ -34,7 +33,6 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
-import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.BiConsumer;
 import java.util.stream.Stream;
@@ -193,10 +191,9 @@ class OpenApiTest {
   @Test
   void hasWhatGeneratorsOfClientsNeed() {
     assertThat(API.path("paths").findValues("responses"))
-        .allSatisfy(
-            responses ->
-                assertThat(names(resolve(responses.path("default")).path("content")))
-                    .containsExactly(JSON));
+        .allSatisfy(responses ->
+            assertThat(names(resolve(responses.path("default")).path("content")))
+                .containsExactly(JSON));
     assertThat(API.at("/components/securitySchemes/ApiKey/scheme").asText()).isEqualTo("bearer");
     assertThat(API.path("security")).hasToString("[{\"ApiKey\":[]},{}]");
     assertThat(QueratorProto.getDescriptor().getOptions().getGoPackage()).isNotEmpty();
@@ -411,7 +408,10 @@ class OpenApiTest {
     }
 
     assertThat(texts)
-        .isEqualTo(Stream.of(ReplyCode.values()).filter(code -> code != ReplyCode.OK).collect(toMap(ReplyCode::code, ReplyCode::text)));
+        .isEqualTo(
+            Stream.of(ReplyCode.values())
+                .filter(code -> code != ReplyCode.OK)
+                .collect(toMap(ReplyCode::code, ReplyCode::text)));
   }
 
   @Test

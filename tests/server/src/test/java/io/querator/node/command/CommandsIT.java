@@ -507,7 +507,8 @@ final class CommandsIT {
 
     user.pipe(items.getBytes(UTF_8), "import digits").with(0);
 
-    assertThat(user.items("digits", "utf8")).containsExactlyInAnyOrder("{\"a\":[1.10,1e400]}", "null");
+    assertThat(user.items("digits", "utf8"))
+        .containsExactlyInAnyOrder("{\"a\":[1.10,1e400]}", "null");
     assertThat(user.items("digits", "encoding")).containsOnly("json");
   }
 

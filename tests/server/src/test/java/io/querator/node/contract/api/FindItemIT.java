@@ -1,10 +1,10 @@
 package io.querator.node.contract.api;
 
-import io.querator.client.message.QueueExplainRequest;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import io.querator.client.Call;
+import io.querator.client.message.QueueExplainRequest;
 import io.querator.client.message.QueueItem;
 import io.querator.client.message.QueueProduceItem;
 import io.querator.client.message.Reply;
@@ -125,13 +125,26 @@ class FindItemIT {
     assertThat(found.getState()).isEqualTo("waiting");
     assertThat(found.getItem().getDeadFrom()).isEqualTo(queue.name());
     assertThat(find(queue, id))
-        .isEqualTo(found.toBuilder().setState("dead").setStatus("dead").setDeadQueue(dead.name()).setItem(found.getItem().toBuilder().setPhase("dead")).build());
+        .isEqualTo(
+            found.toBuilder()
+                .setState("dead")
+                .setStatus("dead")
+                .setDeadQueue(dead.name())
+                .setItem(found.getItem().toBuilder().setPhase("dead"))
+                .build());
     TestQueue neighbour = server.queue(info -> info.setDeadQueue(dead.name()));
     assertThat(refusal(neighbour, id)).isEqualTo("invalid storage id; '" + id + "' does not exist");
-    QueueExplainRequest.Builder explain = QueueExplainRequest.newBuilder().setQueueName(queue.name());
+    QueueExplainRequest.Builder explain =
+        QueueExplainRequest.newBuilder().setQueueName(queue.name());
     await()
         .untilAsserted(() ->
-            assertThat(server.api().ok(Call.QUEUE_EXPLAIN, explain).getReasonsList().getLast().getText())
+            assertThat(
+                    server
+                        .api()
+                        .ok(Call.QUEUE_EXPLAIN, explain)
+                        .getReasonsList()
+                        .getLast()
+                        .getText())
                 .isEqualTo("The dead-letter queue '" + dead.name() + "' has 1 item."));
     assertThat(server.api().refused(Call.QUEUE_EXPLAIN, explain.setId("order-17")).getDetailsMap())
         .hasEntrySatisfying("advice", advice -> assertThat(advice).contains("by its reference"));

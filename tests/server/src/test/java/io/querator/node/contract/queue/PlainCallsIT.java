@@ -1,6 +1,5 @@
 package io.querator.node.contract.queue;
 
-import io.querator.node.api.ApiDescription;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
@@ -11,6 +10,7 @@ import io.querator.client.Call;
 import io.querator.client.message.QueueLeaseItem;
 import io.querator.client.message.QueueLeaseRequest;
 import io.querator.client.message.QueueProduceItem;
+import io.querator.node.api.ApiDescription;
 import io.querator.node.contract.Answer;
 import io.querator.node.contract.Encoding;
 import io.querator.node.contract.PlainWorker;
@@ -74,7 +74,8 @@ final class PlainCallsIT {
     assertRequired("QueueLeaseResponse", leased);
     assertRequired("QueueLeaseItem", leased.at("/items/0"));
     assertRequired("QueueLeaseResponse", worker.ok("queue.next", ""));
-    assertRequired("QueueExtendResponse", worker.ok("queue.extend", "'ids':[%s]", leased.at("/items/0/id")));
+    assertRequired(
+        "QueueExtendResponse", worker.ok("queue.extend", "'ids':[%s]", leased.at("/items/0/id")));
   }
 
   private static void assertRequired(String schema, JsonNode message) {
