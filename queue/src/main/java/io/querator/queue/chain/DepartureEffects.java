@@ -234,8 +234,8 @@ final class DepartureEffects {
     }
   }
 
-  /// An expired lease leaves the error of an earlier attempt in the row, which is not why the job
-  /// has died. The dead letter still has that error, because redrives select by it.
+  /// If a job dies while it waits after an expired lease, its row has the error of an earlier
+  /// attempt. The dead letter keeps that error, because redrives select by it.
   private static String lastError(ItemExtra job, ItemChain chain, ItemChain.Ending ending) {
     boolean isOutdated =
         !ending.isCompleted()

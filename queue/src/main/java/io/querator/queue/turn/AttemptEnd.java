@@ -22,7 +22,9 @@ sealed interface AttemptEnd {
   record Released(long delayMicros) implements AttemptEnd {}
 
   /// The lease has run out.
-  record Expired() implements AttemptEnd {}
+  ///
+  /// @param error what the item gets if it dies of this, see [ExpiryErrors]
+  record Expired(String error) implements AttemptEnd {}
 
   /// The lease has run out while an earlier item of the same group was being processed, so the
   /// attempt does not count.

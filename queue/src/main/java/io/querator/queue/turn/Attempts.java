@@ -61,7 +61,7 @@ final class Attempts {
           delayMicros > 0 && isPushed(head)
               ? releaseWithinExpiry(head, delayMicros)
               : release(head, delayMicros);
-      case AttemptEnd.Expired() -> expire(head);
+      case AttemptEnd.Expired(var error) -> expire(head, error);
       case AttemptEnd.NotBegun() -> expireUncounted(head);
       case AttemptEnd.Undelivered() -> putBack(head);
       case AttemptEnd.Deleted() -> delete(head);
@@ -119,15 +119,21 @@ final class Attempts {
     turn.chain().failed(head, error);
   }
 
-  private Fate expire(ItemHead head) {
+  /// Whether an item dies if its lease runs out now.
+  boolean diesWithItsLease(ItemHead head) {
+    return !turn.settings().keepsInOrder(head)
+        && (turn.settings().isExhausted(head.attempts()) || turn.isExpired(head));
+  }
+
+  private Fate expire(ItemHead head, String error) {
     endLease(head);
     turn.totals().leasesExpired++;
     turn.chain().failed(head, ItemChain.Failure.LEASE_EXPIRED);
     if (turn.settings().isExhausted(head.attempts())) {
-      return giveUp(head, DropReason.ATTEMPTS_EXHAUSTED, "", turn.attemptToIsolate(head));
+      return giveUp(head, DropReason.ATTEMPTS_EXHAUSTED, error, turn.attemptToIsolate(head));
     }
     if (turn.isExpired(head)) {
-      return die(head, DropReason.EXPIRED, "");
+      return die(head, DropReason.EXPIRED, error);
     }
     turn.requeueAfterExpiredLease(head);
     return Fate.STAYS;

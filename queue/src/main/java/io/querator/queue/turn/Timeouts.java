@@ -93,6 +93,8 @@ public final class Timeouts {
     }
     List<ItemHead> lapsed = memory.leases.expired(Math.min(turn.now(), sparedAfter), rowsLeft());
     Set<Long> notBegun = memory.hasFlow() ? memory.flow().groups.followers(lapsed) : Set.of();
+    Map<Long, String> errors =
+        ExpiryErrors.of(lapsed.stream().filter(turn.attempts()::diesWithItsLease).toList(), turn);
     Set<Long> groups = new HashSet<>();
     for (ItemHead head : lapsed) {
       // The items of a group expire together, because only the first has used an attempt.
@@ -103,7 +105,9 @@ public final class Timeouts {
         groups.add(head.subqueue());
       }
       AttemptEnd end =
-          notBegun.contains(head.position()) ? new AttemptEnd.NotBegun() : new AttemptEnd.Expired();
+          notBegun.contains(head.position())
+              ? new AttemptEnd.NotBegun()
+              : new AttemptEnd.Expired(errors.getOrDefault(head.position(), ""));
       boolean isRequeued = turn.attempts().end(head, end) == Attempts.Fate.STAYS;
       woken |= isRequeued && !head.isKeyed();
     }

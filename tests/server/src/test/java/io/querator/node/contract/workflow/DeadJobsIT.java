@@ -192,13 +192,14 @@ public class DeadJobsIT {
                   .setExact(true)
                   .build());
 
-      assertThat(calls.lease().item().getFailedJob().getError()).isEqualTo("the lease ran out");
+      assertThat(calls.lease().item().getFailedJob().getError())
+          .startsWith("the lease ran out after ");
       assertThat(calls.chains().state(calls.queue(), origin).getItem().getError())
-          .isEqualTo("the lease ran out");
+          .startsWith("the lease ran out after ");
       if (hasDeadQueue) {
         assertThat(calls.chains().lease(calls.queue() + "-dead").item().getError())
             .as("what redrives match")
-            .isEqualTo("first");
+            .endsWith("An earlier attempt failed with: first");
       }
     }
   }
