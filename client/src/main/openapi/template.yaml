@@ -256,7 +256,7 @@ calls:
     tag: queue
     summary: Returns leased items to the queue without counting an attempt.
     description: |
-      Without `delay`, the items keep their places in the queue. Ids that are no longer leased are returned in `lost`, and fail
+      Without `delay`, the items keep their places in the queue, and are leased again under new ids. Ids that are no longer leased are returned in `lost`, and fail
       the call only if `partial` is false.
     requests:
       one-item: {"queue_name":"email-queue","ids":["38j2WTwJsQKcKBGiDlBIgMHJnMb"]}

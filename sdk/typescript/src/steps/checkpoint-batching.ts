@@ -138,7 +138,7 @@ export class StepCalls {
   }
 
   async #sendAlone({ fields, lease }: Write): Promise<Checkpoint> {
-    // A released item keeps its id, so a node could take this write for one of the item's next worker.
+    // Previous release: its nodes keep a released item's id, and could take this write for the next worker's.
     if (!lease()) throw new Cancelled("lease-lost");
     return this.#client.call("queue.checkpoint", { ...fields });
   }

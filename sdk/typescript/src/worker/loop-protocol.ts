@@ -63,7 +63,7 @@ export interface Failure {
   details?: Record<string, string>;
 }
 
-/** A `key` identifies one delivery. An id does not, because a released item comes back with the same id. */
+/** A `key` identifies one delivery. Previous release: its nodes deliver a released item under the same id. */
 export type DeliveryCommand =
   | { type: "handling"; key: number; maxRuntimeMs: number }
   | { type: "progress"; key: number; text: string }

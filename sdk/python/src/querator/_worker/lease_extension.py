@@ -159,7 +159,8 @@ class LeaseKeeper:
         return asyncio.run_coroutine_threadsafe(self._step_call(lease, name, fields), lease.loop)
 
     async def _step_call(self, lease: Lease, name: str, fields: Json) -> Json:
-        """Repeats the call only while the lease is held, because the next worker can get the same id."""
+        """Repeats the call only while the lease is held."""
+        # Previous release: its nodes can give the next worker the same id.
         if name == "queues.info":
             return await self._limits.settings(self._queue)
         item, give_up_at = lease.item, time.monotonic() + _STEP_CALL_SECONDS

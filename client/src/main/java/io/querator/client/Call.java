@@ -185,8 +185,8 @@ public record Call<Q extends Message, A extends Message>(
           QueueExtendRequest.getDefaultInstance(),
           QueueExtendResponse.getDefaultInstance());
 
-  /// Unsafe to retry: a released item keeps its id, so a second release could take it from the next
-  /// consumer.
+  /// Previous release: on its nodes a released item keeps its id, so a second release could take it
+  /// from the next consumer. The call is therefore not retried.
   public static final Call<QueueReleaseRequest, Reply> QUEUE_RELEASE =
       harmful(
           "/v1/queue.release",

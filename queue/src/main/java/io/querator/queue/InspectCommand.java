@@ -68,12 +68,14 @@ public sealed interface InspectCommand<R> extends Command<R> {
 
   /// The active lease of one item.
   ///
+  /// @param id the id under which the item is leased
   /// @param attempts the item's attempts, including this lease
   /// @param client the client that holds the lease, or empty for an imported lease
   /// @param progress what the worker has last reported, or empty
   /// @param cancelling whether the item ends as cancelled when the lease ends
   record LeaseState(
       long position,
+      ItemId id,
       long leaseDeadline,
       int attempts,
       String client,

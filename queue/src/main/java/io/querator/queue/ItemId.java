@@ -14,6 +14,10 @@ import io.querator.storage.item.Position;
 /// Clients start a listing at an item by passing the KSUID just before its id, and that KSUID must
 /// not be the id of the previous item.
 ///
+/// An item that is released stays in its row, but its next lease must have another id. That
+/// [#delivery] id has a later second. Calls that need a lease accept only the id of the current
+/// delivery, and all other calls accept every id that [#names] the row.
+///
 /// @param second seconds since the KSUID epoch, as an unsigned 32-bit number
 /// @param serial the position with its counter doubled, or any value if the KSUID is not an item id
 public record ItemId(int second, PartitionKey partition, long serial)
@@ -54,9 +58,25 @@ public record ItemId(int second, PartitionKey partition, long serial)
     return position() + (serial & 1);
   }
 
-  /// Whether this is the id of the row `head`. The caller must check the partition.
+  /// Returns the id under which this row is leased after it was released `releases` times.
+  public ItemId delivery(int releases) {
+    return releases == 0 ? this : new ItemId(second + releases, partition, serial);
+  }
+
+  /// Whether this is the id of the row `head`, or of one of its deliveries. The caller must check
+  /// the partition.
   public boolean names(ItemHead head) {
-    return secondOf(head.placedAt()) == second && serialOf(head.position()) == serial;
+    return serialOf(head.position()) == serial && isNotBefore(secondOf(head.placedAt()));
+  }
+
+  /// Like [#names(ItemHead)], for the row that has the id `row`.
+  public boolean names(ItemId row) {
+    return serial == row.serial && partition.equals(row.partition) && isNotBefore(row.second);
+  }
+
+  /// A restored database can give a position to a second row, but only at a later time.
+  private boolean isNotBefore(int rowSecond) {
+    return Integer.compareUnsigned(second, rowSecond) >= 0;
   }
 
   static int secondOf(long placedAt) {

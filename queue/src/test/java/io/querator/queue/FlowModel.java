@@ -185,7 +185,7 @@ final class FlowModel {
             .as("passed over by %s", text)
             .isEmpty();
       }
-      if (item.seen && !item.flow.group().isEmpty()) {
+      if (item.seen) {
         assertThat(got.id()).isNotEqualTo(item.id);
       }
       item.state = State.LEASED;

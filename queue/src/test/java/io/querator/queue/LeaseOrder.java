@@ -42,7 +42,8 @@ final class LeaseOrder {
     }
     items.stream()
         .collect(Collectors.groupingBy(Backlog::of))
-        .forEach((_, ofBacklog) -> assertThat(ofBacklog).extracting(LeasedItem::id).isSorted());
+        .forEach((_, ofBacklog) ->
+            assertThat(ofBacklog).extracting(item -> item.id().position()).isSorted());
   }
 
   /// @param leased from the partition since the last look

@@ -159,6 +159,7 @@ final class Model {
     for (LeasedItem item : items) {
       PartitionKey key = item.id().partition();
       String name = Rows.name(item.content());
+      assertThat(rows.name(item.id())).as("an earlier delivery with the id of " + name).isNull();
       rows.named(item.id(), name);
       answers.add(item);
       perhapsHeld.add(item);

@@ -283,7 +283,8 @@ record ItemQuery(
     String noted = listed.item().extra().origin();
     String origin = noted.isEmpty() ? id : noted;
     String reference = new String(listed.item().content().reference().getBytes(UTF_8), ISO_8859_1);
-    List<String> names = List.of(id, origin, reference);
+    String leaseId = listed.lease() == null ? id : listed.lease().id().toString();
+    List<String> names = List.of(id, leaseId, origin, reference);
     return texts.stream()
         .allMatch(
             text -> payload.contains(text) || names.contains(text) || MessageId.isOf(text, origin));

@@ -111,6 +111,9 @@ public final class StorageItems {
             .setEncoding(listed.item().content().encoding())
             .setKind(listed.item().content().kind())
             .setPayload(UnsafeByteOperations.unsafeWrap(listed.item().content().payload()));
+    if (lease != null && !lease.id().equals(listed.id())) {
+      item.setLeaseId(lease.id().toString());
+    }
     if (head.isScheduled()) {
       item.setEnqueueAt(Timestamps.of(head.delayedUntil()));
     }

@@ -54,7 +54,7 @@ final class Evidence {
   private final IdentityHashMap<Entry.Lease, Entry.Next> nexts = new IdentityHashMap<>();
 
   /// Items that were given back without losing their places.
-  private final Set<Entry.Held> released = new HashSet<>();
+  private final Set<Map.Entry<String, Long>> released = new HashSet<>();
 
   /// The calls of the bursts, by queue.
   private final Map<String, List<Entry>> bursts = new LinkedHashMap<>();
@@ -106,7 +106,7 @@ final class Evidence {
       case Entry.Release release -> {
         release.items().forEach(held -> item(held.payload()).add(release));
         if (release.result() != Result.FAILED) {
-          released.addAll(release.items());
+          release.items().forEach(held -> released.add(place(held.payload(), held.id())));
         }
       }
       case Entry.Next next -> {
@@ -228,7 +228,11 @@ final class Evidence {
 
   /// Whether an item may have been leased from one place several times.
   boolean isReleased(Entry.Leased item) {
-    return released.contains(new Entry.Held(item.payload(), item.id()));
+    return released.contains(place(item.payload(), item.id()));
+  }
+
+  private static Map.Entry<String, Long> place(String payload, String id) {
+    return Map.entry(payload, OrderRule.position(id));
   }
 
   Map<String, List<Entry>> bursts() {

@@ -89,7 +89,7 @@ final class Item {
   }
 
   /// Returns the delivery through which a client held the item at that time, or empty if none is
-  /// known. The id is not enough, because a released item is leased again under the same id.
+  /// known. The id is not enough, because a database that loses commits can issue an id twice.
   Optional<Delivery> held(int client, List<Entry.Held> items, long at) {
     return deliveries.stream()
         .filter(delivery -> delivery.call().client() == client)

@@ -110,7 +110,7 @@ final class OrderRule {
     Item item = evidence.itemOf(leased.payload());
     long produced = item.produces().isEmpty() ? 0 : item.produces().getFirst().span().start();
     return item.deliveries().stream()
-        .filter(one -> !one.item().id().equals(leased.id()))
+        .filter(one -> position(one.item().id()) != position(leased.id()))
         .map(one -> one.call().span())
         .filter(span -> span.before(lease.span()))
         .mapToLong(Span::start)

@@ -74,7 +74,7 @@ final class PlaceRule {
   /// An item that was released is leased from where it was.
   private void checkReleased(Item item, Delivery before, Delivery next) {
     if (next.item().attempts() == before.item().attempts()
-        && !next.item().id().equals(before.item().id())
+        && OrderRule.position(next.item().id()) != OrderRule.position(before.item().id())
         && Holdings.isReleasedAtOnce(item, before)
         && !isDelayedUnseen(item, next)
         && broken.add(item)) {

@@ -161,7 +161,8 @@ final class Rollback {
         : client;
   }
 
-  /// An item keeps its id over a release, so it is unknown which lease a stale holder acted on.
+  /// The id of a lost lease can be issued again, so it is unknown which lease a stale holder acted
+  /// on.
   private Result result(int holder, String queue, Span call, Result answered) {
     Result result = result(queue, call, answered);
     return holder == STALE_HOLDER && result == Result.OK ? Result.UNKNOWN : result;

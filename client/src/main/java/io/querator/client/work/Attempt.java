@@ -255,8 +255,8 @@ final class Attempt {
     notifyAll();
   }
 
-  /// Prevents all further writes. A released item keeps its id, so the node could not tell them
-  /// from those of the next worker.
+  /// Prevents all further writes. Previous release: on its nodes a released item keeps its id, so
+  /// they could not tell these writes from those of the next worker.
   void close() {
     closed = true;
   }

@@ -28,8 +28,8 @@ record Extensions(Mailbox mailbox, Queues queues, Holder holder) {
     }
   }
 
-  /// False while an extension is in flight, and for an item that is being released, because its
-  /// next worker leases it under the same id.
+  /// False while an extension is in flight, and for an item that is being released. Previous
+  /// release: its nodes lease that item again under the same id.
   private static boolean mayExtend(Held held) {
     return !held.settled
         && held.extendAt != Mailbox.NEVER

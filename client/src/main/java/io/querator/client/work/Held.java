@@ -15,7 +15,7 @@ import org.jspecify.annotations.Nullable;
 
 /// The worker's state for one leased item. Times are from [Mailbox#now()]. Owned by the [WorkLoop].
 ///
-/// Compared by identity, because a released item can be leased again under the same id.
+/// Compared by identity. Previous release: its nodes lease a released item again under the same id.
 final class Held {
   /// Prevents a busy loop for an item that is about to expire, whose leases get ever shorter.
   private static final long EXTEND_AFTER_MIN_NANOS = Duration.ofMillis(50).toNanos();

@@ -23,6 +23,7 @@ import io.querator.storage.state.cancel.Tombstone;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashMap;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -77,13 +78,15 @@ public final class CancelTurn {
   /// @param stored the rows that were prefetched for the turn's commands, by position
   public CancelResult cancel(JobCommand.Cancel command, Map<Long, ItemHead> stored) {
     Cancellation cause = new Cancellation(List.of(), command.reason(), command.scope());
-    List<ItemHead> rows =
-        command.ids().stream()
-            .distinct()
-            .filter(id -> id.partition().equals(memory.key()))
-            .flatMap(id -> Stream.ofNullable(stored.get(id.position())).filter(id::names))
-            .toList();
-    Map<ItemId, CancelResult.State> states = new HashMap<>();
+    Map<ItemId, ItemHead> named = new LinkedHashMap<>();
+    for (ItemId id : command.ids()) {
+      ItemHead row = stored.get(id.position());
+      if (row != null && id.partition().equals(memory.key()) && id.names(row)) {
+        named.put(id, row);
+      }
+    }
+    List<ItemHead> rows = named.values().stream().distinct().toList();
+    Map<ItemHead, CancelResult.State> states = new HashMap<>();
     Set<String> partQueues = new TreeSet<>();
     List<String> parents = new ArrayList<>();
     List<Long> leased = new ArrayList<>();
@@ -92,7 +95,7 @@ public final class CancelTurn {
             rows,
             (row, extra) -> {
               CancelResult.State state = cancel(row, extra, command);
-              states.put(ItemId.of(memory.key(), row), state);
+              states.put(row, state);
               if (state == CancelResult.State.CANCELLING) {
                 leased.add(row.position());
               }
@@ -108,7 +111,7 @@ public final class CancelTurn {
     mark(leased, command.reason());
     return new CancelResult(
         command.ids().stream()
-            .map(id -> states.getOrDefault(id, CancelResult.State.MOVED))
+            .map(id -> states.getOrDefault(named.get(id), CancelResult.State.MOVED))
             .toList(),
         List.copyOf(partQueues),
         parents);

@@ -154,9 +154,9 @@ public final class CheckpointTurn {
     };
   }
 
-  /// A job can have had an earlier lease under the same id only if it was released in place.
+  /// Previous release: while its nodes are in the cluster, a released job can keep its id.
   private boolean needsReleaseCheck(CheckpointRequest.Write write) {
-    return write.releases().isPresent() && memory.releases.of(write.id().position()) > 0;
+    return write.releases().isPresent() && memory.releases.hasRepeatedId(write.id().position());
   }
 
   private boolean isFromEarlierLease(CheckpointRequest.Write write) {
@@ -172,7 +172,7 @@ public final class CheckpointTurn {
   }
 
   private WriteResult write(CheckpointRequest.Write write) {
-    if (!isLeased(write.id())) {
+    if (memory.leasedAs(write.id()) == null) {
       return WriteResult.Refused.OUTDATED_ID;
     }
     String origin = records.origin(write.id());

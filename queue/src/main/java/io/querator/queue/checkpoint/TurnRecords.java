@@ -6,6 +6,7 @@ import io.querator.queue.ItemId;
 import io.querator.queue.budget.MemoryPool;
 import io.querator.queue.turn.TurnContext;
 import io.querator.storage.PartitionStore;
+import io.querator.storage.item.ItemHead;
 import io.querator.storage.state.StateEntry;
 import io.querator.storage.state.StateKey;
 import io.querator.storage.state.checkpoint.CheckpointIndex;
@@ -58,8 +59,14 @@ final class TurnRecords {
     Map<Long, String> stored = turn.rows().origins(unknown.stream().map(ItemId::position).toList());
     for (ItemId id : unknown) {
       String origin = stored.getOrDefault(id.position(), "");
-      origins.put(id.position(), origin.isEmpty() ? id.toString() : origin);
+      origins.put(id.position(), origin.isEmpty() ? rowOf(id).toString() : origin);
     }
+  }
+
+  /// The id of a delivery can differ from that of its row.
+  private ItemId rowOf(ItemId id) {
+    ItemHead leased = turn.memory().leases.find(id);
+    return leased == null ? id : ItemId.of(id.partition(), leased);
   }
 
   /// Returns the first id of a leased job.

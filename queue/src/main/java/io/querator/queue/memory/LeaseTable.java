@@ -102,7 +102,8 @@ public final class LeaseTable {
     return new IllegalStateException("not leased: position " + position);
   }
 
-  /// Returns the leased item with this id, or null.
+  /// Returns the leased item whose row `id` names, or null. The id may be that of an earlier lease,
+  /// so the commands of a lease's holder use [PartitionMemory#leasedAs].
   public @Nullable ItemHead find(ItemId id) {
     Lease lease = byPosition.get(id.position());
     if (lease == null) {

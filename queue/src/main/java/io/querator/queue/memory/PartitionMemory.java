@@ -1,5 +1,6 @@
 package io.querator.queue.memory;
 
+import io.querator.queue.ItemId;
 import io.querator.queue.PartitionContext;
 import io.querator.queue.PartitionLimits;
 import io.querator.queue.QueueSettings;
@@ -164,6 +165,17 @@ public final class PartitionMemory {
   /// The partition's identity.
   public PartitionKey key() {
     return key;
+  }
+
+  /// Returns the id of the current or next lease of `row`.
+  public ItemId deliveryId(ItemHead row) {
+    return releases.deliveryOf(ItemId.of(key, row));
+  }
+
+  /// Returns the item that is leased under exactly this id, or null.
+  public @Nullable ItemHead leasedAs(ItemId id) {
+    ItemHead head = leases.find(id);
+    return head != null && deliveryId(head).equals(id) ? head : null;
   }
 
   public Opened opened() {

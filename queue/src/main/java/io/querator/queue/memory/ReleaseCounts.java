@@ -1,5 +1,6 @@
 package io.querator.queue.memory;
 
+import io.querator.queue.ItemId;
 import io.querator.queue.turn.TurnChanges;
 import io.querator.storage.state.KeyHash;
 import io.querator.storage.state.ReleaseRecord;
@@ -14,16 +15,21 @@ import java.util.Map;
 /// [ReleaseRecord]. The record is deleted with the item. If the item moves, the count is added to
 /// the `extra` field of its new row. The records have the highest hashes in the `key` table, so one
 /// range scan loads them all. An item that was never released has no record.
+///
+/// The count also gives each lease of the row its own id, see [ItemId#delivery]. It is committed
+/// together with the release, so every owner derives the same id.
 public final class ReleaseCounts {
-  /// For how many items the calls of `queue.release` are counted. Further items are not counted.
-  /// Released items are the first to be leased again, so the limit is reached only if about as many
-  /// items are leased at once.
+  /// For how many items releases are counted. Released items are the first to be leased again, so
+  /// the limit is reached only if about as many items are leased at once.
   private static final int ITEMS_MAX = 100_000;
 
-  private final Map<Long, Integer> counts = new HashMap<>();
+  /// The releases that make up the id of an item's delivery, by position.
+  private final Map<Long, Integer> withNewIds = new HashMap<>();
 
-  /// Records whose items no longer exist, because a version without release counts deleted the
-  /// items.
+  /// The releases after which the item was leased under the same id, by position.
+  private final Map<Long, Integer> withSameId = new HashMap<>();
+
+  /// Records whose items no longer exist, because a node that ignores them deleted the items.
   private final List<KeyHash> stray = new ArrayList<>();
 
   /// Loads a stored record.
@@ -31,35 +37,64 @@ public final class ReleaseCounts {
   /// @param there whether the item is still at its position
   void load(ReleaseRecord stored, boolean there) {
     if (there) {
-      counts.put(stored.position(), stored.count());
+      counts(stored.changesId()).put(stored.position(), stored.count());
     } else {
-      stray.add(ReleaseRecord.hash(stored.position(), stored.count()));
+      stray.add(stored.hash());
     }
+  }
+
+  private Map<Long, Integer> counts(boolean changesId) {
+    return changesId ? withNewIds : withSameId;
   }
 
   /// Returns how often the item was released at `position`.
   public int of(long position) {
-    return counts.getOrDefault(position, 0);
+    return count(position, true) + count(position, false);
+  }
+
+  private int count(long position, boolean changesId) {
+    Map<Long, Integer> counts = counts(changesId);
+    return counts.isEmpty() ? 0 : counts.getOrDefault(position, 0);
+  }
+
+  /// Returns the id of the current or next lease of the row that has the id `row`.
+  public ItemId deliveryOf(ItemId row) {
+    return row.delivery(count(row.position(), true));
+  }
+
+  /// Whether two leases of the item at `position` can have had the same id.
+  public boolean hasRepeatedId(long position) {
+    return count(position, false) > 0;
+  }
+
+  /// Whether the item at `position` may stay there when it is released. Otherwise it must move,
+  /// which deletes its count again.
+  public boolean hasRoomFor(long position) {
+    return withNewIds.size() + withSameId.size() < ITEMS_MAX || of(position) > 0;
   }
 
   /// Counts a release of the item at `position`.
-  public void add(long position, TurnChanges changes) {
-    int before = remove(position, changes);
-    if (before > 0 || counts.size() < ITEMS_MAX) {
-      counts.put(position, before + 1);
-      changes.addKey(ReleaseRecord.encode(position, before + 1));
-    }
+  ///
+  /// @param changesId see [ReleaseRecord#changesId]
+  public void add(long position, boolean changesId, TurnChanges changes) {
+    int count = remove(position, changesId, changes) + 1;
+    counts(changesId).put(position, count);
+    changes.addKey(new ReleaseRecord(position, count, changesId).encode());
   }
 
   /// Deletes the count of an item that is deleted or moved.
   ///
   /// @return how often the item was released at `position`
   public int remove(long position, TurnChanges changes) {
-    Integer count = counts.remove(position);
-    if (count == null) {
-      return 0;
+    return remove(position, true, changes) + remove(position, false, changes);
+  }
+
+  private int remove(long position, boolean changesId, TurnChanges changes) {
+    int count = count(position, changesId);
+    if (count > 0) {
+      counts(changesId).remove(position);
+      changes.removeKey(new ReleaseRecord(position, count, changesId).hash());
     }
-    changes.removeKey(ReleaseRecord.hash(position, count));
     return count;
   }
 

@@ -57,12 +57,12 @@ public final class Trail {
     link(entry);
   }
 
-  /// Returns the last known position of the item that had `id`, which is the id's own position if
-  /// no move is known.
+  /// Returns the last known position of the item whose row `id` has named, which is the id's own
+  /// position if no move is known.
   public synchronized long follow(ItemId id) {
     PartitionKey partition = id.partition();
     int first = find(partition, id.position());
-    if (first == NONE || seconds[first] != id.second()) {
+    if (first == NONE || Integer.compareUnsigned(id.second(), seconds[first]) < 0) {
       return id.position();
     }
     long last = id.position();

@@ -2,13 +2,13 @@ package io.querator.queue.turn;
 
 import io.querator.queue.DropReason;
 import io.querator.queue.LeaseCommand;
+import io.querator.queue.PartitionContext;
 import io.querator.queue.chain.Completion;
 import io.querator.queue.chain.SplitRequest;
 import io.querator.queue.memory.Lease;
 import io.querator.queue.memory.PartitionMemory;
 import io.querator.storage.item.ItemChain;
 import io.querator.storage.item.ItemHead;
-import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 
 /// Ends leases. Every lease of an item ends in [#end], which alone checks for a cancel and counts
@@ -26,7 +26,7 @@ final class Attempts {
 
   private final TurnContext turn;
   private final PartitionMemory memory;
-  private final RandomGenerator random;
+  private final PartitionContext context;
 
   /// What has become of a job whose lease has ended.
   enum Fate {
@@ -37,11 +37,10 @@ final class Attempts {
     CANCELLED
   }
 
-  /// @param random for the back-off of retried items
-  Attempts(TurnContext turn, RandomGenerator random) {
+  Attempts(TurnContext turn, PartitionContext context) {
     this.turn = turn;
     this.memory = turn.memory();
-    this.random = random;
+    this.context = context;
   }
 
   /// Ends the lease of `head`, and moves or deletes the item accordingly.
@@ -102,7 +101,7 @@ final class Attempts {
     }
     long readyAt =
         retryAt == LeaseCommand.RetryItem.BY_QUEUE
-            ? turn.now() + turn.settings().drawRetryDelay(head.attempts(), random)
+            ? turn.now() + turn.settings().drawRetryDelay(head.attempts(), context.random())
             : retryAt;
     turn.requeue(head, head.attempts(), readyAt, error);
     return Fate.STAYS;
@@ -163,12 +162,15 @@ final class Attempts {
   }
 
   private Fate release(ItemHead head, long delayMicros) {
-    memory.releases.add(head.position(), turn.changes());
+    // Previous release: as the next owner, its nodes would not know a lease under a new id.
+    boolean changesId = context.transfers().allNodesAreNew();
+    boolean hasRoom = memory.releases.hasRoomFor(head.position());
+    memory.releases.add(head.position(), changesId, turn.changes());
     if (delayMicros > 0) {
       endLease(head);
       turn.requeue(head, uncounted(head), turn.now() + delayMicros, "");
-    } else if (!head.hasGroup() && turn.checkpoints().existFor(head)) {
-      // A job with checkpoints gets a new id, so that its former worker cannot write any more.
+    } else if (!hasRoom || (!changesId && !head.hasGroup() && turn.checkpoints().existFor(head))) {
+      // Only a move can change the id here, which keeps the former worker from writing checkpoints.
       // Other items of the lease may just have been released in place.
       endLeaseInPlace(head);
       turn.requeue(head, uncounted(head));
@@ -181,7 +183,7 @@ final class Attempts {
   /// Ends the lease of an item without counting the attempt. Leasing does not change a row, so the
   /// item normally just becomes ready at its old position. Two kinds of items are moved instead: an
   /// item that was leased during a clear, whose position now counts as cleared, and an item of a
-  /// group, which needs a new id.
+  /// group, whose marker keeps its place.
   private Fate putBack(ItemHead head) {
     endLeaseInPlace(head);
     if (memory.isCleared(head) || head.hasGroup()) {

@@ -117,7 +117,7 @@ final class LateCommands {
       if (lease == null) {
         unleased.put(id, position);
       } else {
-        leasedAgain.put(id, ItemId.of(memory.key(), lease.head(position)));
+        leasedAgain.put(id, memory.deliveryId(lease.head(position)));
       }
     }
     if (!unleased.isEmpty()) {

@@ -234,9 +234,9 @@ public final class LeaseAssigner {
       ItemHead head = item.head().withAttempts(item.head().attempts() + 1);
       heads.add(head);
       memory.chains.watches.changed(head.position());
-      ItemId id = ItemId.of(memory.key(), head);
-      ItemContent content = item.released(memory.releases.of(item.position())).content();
-      answer.add(new LeasedItem(id, head.attempts(), deadline, head.createdAt(), content));
+      answer.add(
+          new LeasedItem(
+              memory.deliveryId(head), head.attempts(), deadline, head.createdAt(), content(item)));
     }
     Lease lease =
         new Lease(
@@ -257,6 +257,16 @@ public final class LeaseAssigner {
         memory.undelivered.abandoned(lease);
       }
     });
+  }
+
+  /// A released item needs its origin, because its id does not show that.
+  private ItemContent content(StoredItem item) {
+    int releases = memory.releases.of(item.position());
+    if (releases == 0) {
+      return item.content();
+    }
+    String row = ItemId.of(memory.key(), item.head()).toString();
+    return item.content().with(item.extra().released(releases).orOrigin(row));
   }
 
   /// @return false if the request does not get the committed lease

@@ -122,7 +122,7 @@ final class LeaseCommands {
     if (!id.partition().equals(memory.key())) {
       return null;
     }
-    ItemHead head = memory.leases.find(id);
+    ItemHead head = memory.leasedAs(id);
     if (head == null) {
       turn.proveOwnership();
     }
@@ -294,12 +294,13 @@ final class LeaseCommands {
     for (long position : describe.positions()) {
       Lease lease = memory.leases.find(position);
       if (lease != null) {
-        int attempts = lease.head(position).attempts();
+        ItemHead head = lease.head(position);
         states.add(
             new InspectCommand.LeaseState(
                 position,
+                memory.deliveryId(head),
                 lease.deadline,
-                attempts,
+                head.attempts(),
                 lease.client,
                 memory.chains.watches.progress(position),
                 memory.cancels.leases.isCancelled(position)));
@@ -322,7 +323,8 @@ final class LeaseCommands {
   boolean giveBack(LeaseCommand.GiveBack command) {
     boolean found = false;
     for (ItemId id : command.ids()) {
-      Lease lease = find(id) == null ? null : memory.leases.find(id.position());
+      boolean isLeased = id.partition().equals(memory.key()) && memory.leases.find(id) != null;
+      Lease lease = isLeased ? memory.leases.get(id.position()) : null;
       if (lease != null && names(command, lease)) {
         memory.undelivered.begun(lease); // So that it is cancelled even if this turn fails.
         takeBack(lease);

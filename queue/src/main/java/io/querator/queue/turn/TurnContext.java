@@ -122,7 +122,7 @@ public final class TurnContext {
     this.now = now;
     chain = new ChainTurn(store, this, context.transfers());
     cancels = new CancelTurn(store, this, context.transfers());
-    attempts = new Attempts(this, context.random());
+    attempts = new Attempts(this, context);
   }
 
   public PartitionMemory memory() {

@@ -62,7 +62,7 @@ final class TurnTrail {
   long follow(ItemId id) {
     long position = trail.follow(id);
     Step step = steps.get(position);
-    return step != null && (position != id.position() || step.from().equals(id))
+    return step != null && (position != id.position() || id.names(step.from()))
         ? step.to()
         : position;
   }

@@ -388,7 +388,7 @@ public final class ItemReader {
     Outcome<Description> described = queue.call(slot, new Describe(new long[0]), deadline);
     return new Done<>(
         partition.store().heads(partition.opened(), new long[] {id.position()}).stream()
-            .filter(head -> ItemId.of(slot.key(), head).equals(id))
+            .filter(head -> id.names(ItemId.of(slot.key(), head)))
             .filter(head ->
                 described instanceof Done<Description>(var now) && !now.marks().isCleared(head))
             .findFirst()
@@ -460,7 +460,7 @@ public final class ItemReader {
       Map<Long, LeaseState> leases,
       Description description) {
     ItemHead head = heads.get(id.position());
-    if (head == null || !head.isQueued() || !ItemId.of(slot.key(), head).equals(id)) {
+    if (head == null || !head.isQueued() || !id.names(ItemId.of(slot.key(), head))) {
       return ItemState.UNKNOWN;
     }
     if (leases.containsKey(id.position())) {

@@ -61,7 +61,9 @@ final class JobSearch {
     Map<ItemId, Job> found = new HashMap<>();
     for (List<ItemId> page : pages(ids)) {
       Progress progress = new Progress(new HashSet<>(page), found);
-      progress.add(rows.at(page.stream().filter(this::isOwn).map(ItemId::position).toList()));
+      List<Job> unmoved = rows.at(page.stream().filter(this::isOwn).map(ItemId::position).toList());
+      progress.add(unmoved);
+      progress.addForDeliveries(unmoved);
       readIndexes(progress);
       if (!progress.isDone() && scanFrom != NO_SCAN && scan(progress, scanFrom)) {
         readIndexes(progress); // A job may have moved out of the scanned range.
@@ -226,6 +228,19 @@ final class JobSearch {
   private record Progress(Set<ItemId> missing, Map<ItemId, Job> found) {
     boolean isDone() {
       return missing.isEmpty();
+    }
+
+    /// Takes those of `jobs` that are wanted by the id of a lease after a release.
+    void addForDeliveries(List<Job> jobs) {
+      Map<Long, Job> byPosition = new HashMap<>();
+      jobs.forEach(job -> byPosition.put(job.id().position(), job));
+      for (ItemId id : missing) {
+        Job job = byPosition.get(id.position());
+        if (job != null && id.names(job.id())) {
+          found.put(id, job);
+        }
+      }
+      missing.removeIf(found::containsKey);
     }
 
     /// Takes those of `jobs` that are wanted.

@@ -190,6 +190,13 @@ public record ItemExtra(
     return copy.build();
   }
 
+  /// Returns a copy that has the origin `id` unless it has one already.
+  public ItemExtra orOrigin(String id) {
+    Builder copy = new Builder(this);
+    copy.origin = origin.isEmpty() ? id : origin;
+    return copy.build();
+  }
+
   public ItemExtra withError(String given) {
     Builder copy = new Builder(this);
     copy.error = given;

@@ -151,7 +151,7 @@ final class StoredRecordsTest {
         .isEqualTo(hex("fffffffd000000000000000000000006"));
     assertThat(new AffinityPinRecord(3, 4).encode(HASH))
         .isEqualTo(new KeyEntry(HASH, KeyEntry.KEPT, REQUEST, 0, 0));
-    assertThat(ReleaseRecord.encode(0x1_0000_0007L, 2))
+    assertThat(new ReleaseRecord(0x1_0000_0007L, 2, false).encode())
         .isEqualTo(new KeyEntry(release, KeyEntry.KEPT, release, 0x1_0000_0007L, 2));
   }
 

@@ -27,6 +27,9 @@ const button = (isOffered, label, act, style = '') =>
 /** With a strict order, a failing item blocks its group instead. @param {QueueInfo} info @param {StorageItem} item */
 const mayDie = (info, item) => !(info.strict_order && item.group);
 
+/** @param {StorageItem} item */
+const leaseId = item => item.lease_id ?? item.id;
+
 /** @param {Job} job */
 function ofLease({ info, item, state, found: { partition = 0 } }) {
   const mayRetry = state === 'leased' && may('queue.retry', info);
@@ -91,7 +94,7 @@ const handlerNote = (info, item) => (!item.failed_job && info.failure_handlers?.
 /** @param {QueueInfo} info @param {number} partition @param {StorageItem} item */
 function back(info, partition, item) {
   const values = { delay: '', error: '' };
-  const request = () => ({ queue_name: info.queue_name, partition, items: [{ id: item.id, ...given(values, { durations: ['delay'] }) }] });
+  const request = () => ({ queue_name: info.queue_name, partition, items: [{ id: leaseId(item), ...given(values, { durations: ['delay'] }) }] });
   const dies = mayDie(info, item) && (item.attempts ?? 0) >= (info.max_attempts || Infinity);
   const fate = info.dead_queue ? `moved to ${info.dead_queue}` : 'deleted';
   ask({
@@ -112,14 +115,14 @@ function back(info, partition, item) {
 }
 
 /** @param {string} queue @param {number} partition @param {StorageItem} item */
-function release(queue, partition, { id, phase, has_checkpoints, group }) {
-  const request = { queue_name: queue, partition, ids: [id] };
-  const isCancelled = phase === 'cancelling';
+function release(queue, partition, item) {
+  const request = { queue_name: queue, partition, ids: [leaseId(item)] };
+  const isCancelled = item.phase === 'cancelling';
   ask({
     title: 'Release this item?',
     body: () => html`<p class="all">Its consumer loses the lease. ${isCancelled
       ? 'The item has been cancelled, so it ends now.'
-      : `The item ${has_checkpoints && !group ? 'joins the back of the queue' : 'keeps its place'}, and the attempt does not count.`}</p>`,
+      : 'The item keeps its place, and the attempt does not count.'}</p>`,
     button: () => 'Release',
     request: () => ['queue.release', request],
     run: async () => {
@@ -133,7 +136,7 @@ function release(queue, partition, { id, phase, has_checkpoints, group }) {
 function giveUp(info, partition, item) {
   const queue = info.queue_name;
   const values = { error: '' };
-  const request = () => ({ queue_name: queue, partition, items: [{ id: item.id, dead: true, ...values }] });
+  const request = () => ({ queue_name: queue, partition, items: [{ id: leaseId(item), dead: true, ...values }] });
   ask({
     title: 'Move this item to the dead-letter queue?',
     body: () => html`<p class="all">Its consumer loses the lease. The item stays in the dead-letter queue until you redrive it.${handlerNote(info, item)}</p>${field('error', 'Why', input(values, 'error'), 'kept with the item')}`,
