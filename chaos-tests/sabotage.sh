@@ -53,6 +53,8 @@ finder() {
     failover-unnoticed) echo promote-lagging --replicated ;;
     unconfirmed-commit) echo cancel-waits --replicated ;;
     late-worker) echo 'ModelTest#holdsTheRulesOfFlowControlInRandomHistories' ;;
+    late-in-group) echo 'ModelTest#holdsTheRulesOfFlowControlInRandomHistories' ;;
+    id-reused) echo none ;;
     group-forgotten) echo 'ModelTest#holdsTheRulesOfFlowControlInRandomHistories' ;;
     false-duplicate) echo 'ModelTest#holdsTheRulesOfFlowControlInRandomHistories' ;;
     drop-deletes) echo --scenario resize ;;

@@ -30,7 +30,9 @@ def stored(client, queue):
 
 def expire_leases(client, queue):
     """Ends the leases of a killed worker. A short lease timeout could end them before the kill."""
-    fields = {"queue_name": queue, "ids": stored(client, queue), "lease_timeout": "1s", "exact": True}
+    items = client.call("storage/items.list", {"queue_name": queue, "limit": 5000})["items"]
+    ids = [item.get("lease_id", item["id"]) for item in items]
+    fields = {"queue_name": queue, "ids": ids, "lease_timeout": "1s", "exact": True}
     client.call("queue.extend", fields)
 
 

@@ -160,6 +160,9 @@ calls:
     description: |
       The call is atomic. If one id is no longer leased, no item is completed unless `partial` is set. `lost` lists such ids.
 
+      The id of a lease that has run out still counts, unless the item has since ended, split or waited, its group or checkpoints
+      forbid it, or the partition has a new owner. A worker that holds the item by then loses its lease.
+
       `done` completes items with a result and with follow-ups. Follow-ups are validated like the items of queue.produce, need
       the permission `queue.produce` for their queues, and are added exactly once if this call completes their item.
     requests:

@@ -79,7 +79,7 @@ nodeTest("an item that crashes the process takes no others with it", async ({ cl
   await client.updateQueue(queue, { leaseTimeoutMs: 600_000 });
   await until(runProgram(t, text).hasEnded);
   const left = await client.call("storage/items.list", { queue_name: queue });
-  const ids = left.items.filter((item) => item.is_leased).map((item) => item.id);
+  const ids = left.items.filter((item) => item.is_leased).map((item) => item.lease_id ?? item.id);
   await client.call("queue.extend", { queue_name: queue, ids, lease_timeout: "1ms", exact: true });
   const program = runProgram(t, text);
   await until(async () => {

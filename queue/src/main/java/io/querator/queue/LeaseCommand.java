@@ -13,7 +13,8 @@ import org.jspecify.annotations.Nullable;
 
 /// The commands with which a worker ends or extends its leases.
 public sealed interface LeaseCommand<R> extends Command<R> {
-  /// Completes leased items. Returns the `ids` that are not leased.
+  /// Completes leased items, and those whose leases have run out if
+  /// [io.querator.queue.turn.LateCompletes] allows that. Returns the other `ids`.
   ///
   /// @param partial whether to complete the other items if some are not leased; if false, nothing
   ///   changes in that case

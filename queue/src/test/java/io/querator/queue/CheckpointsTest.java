@@ -26,6 +26,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /// The costs and the limits of checkpoints in one partition.
 @Tag("slow")
@@ -123,8 +124,9 @@ final class CheckpointsTest {
 
     List<ItemId> jobs = leased(2);
     harness.call(new LeaseCommand.Release(jobs, 0));
-    assertThat(harness.lease(2)).extracting(LeasedItem::id).isEqualTo(jobs);
-    harness.call(new LeaseCommand.Complete(jobs));
+    List<ItemId> again = FlowHarness.ids(harness.lease(2));
+    assertThat(again).hasSize(2).isEqualTo(jobs.stream().map(id -> id.delivery(1)).toList());
+    harness.call(new LeaseCommand.Complete(again));
     harness.advance(HOUR.plusSeconds(1));
 
     assertThat(calls).contains("commit").doesNotContain("state");
@@ -146,8 +148,10 @@ final class CheckpointsTest {
     assertThat(whileWaiting).isLessThan(whileLeased).isEqualTo(harness.memory.usedBytes());
   }
 
-  @Test
-  void aWorkerThatHasReleasedAJobCannotWriteDuringItsNextLease() {
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void aWorkerThatHasReleasedAJobCannotWriteDuringItsNextLease(boolean allNodesAreNew) {
+    harness.allNodesAreNew = allNodesAreNew;
     harness.call(
         new LeaseCommand.Release(leased(1), 1)); // The delay moves this count into the row.
     LeasedItem first = harness.lease(1).getFirst();
@@ -155,7 +159,7 @@ final class CheckpointsTest {
     LeasedItem second = harness.lease(1).getFirst();
     harness.restart();
 
-    assertThat(second.id()).isEqualTo(first.id());
+    assertThat(second.id().equals(first.id())).isNotEqualTo(allNodesAreNew);
     assertThat(writeAs(first)).isEqualTo(WriteResult.Refused.OUTDATED_ID);
     assertThat(writeAs(second)).isInstanceOf(WriteResult.Stored.class);
   }
@@ -167,8 +171,10 @@ final class CheckpointsTest {
         new JobCommand.Checkpoints<>(new CheckpointRequest.Write(job.id(), releases, step, false)));
   }
 
-  @Test
-  void jobsWithAndWithoutCheckpointsStayReleasedAfterARestart() {
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void jobsWithAndWithoutCheckpointsStayReleasedAfterARestart(boolean allNodesAreNew) {
+    harness.allNodesAreNew = allNodesAreNew;
     List<ItemId> jobs = leased(2);
     result(write(jobs.getLast(), "a", "1", false));
 

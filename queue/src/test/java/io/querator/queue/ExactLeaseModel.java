@@ -141,12 +141,20 @@ final class ExactLeaseModel {
 
   void completed(LeaseCommand.Complete complete, List<ItemId> lost) {
     List<ItemId> ids = complete.ids();
-    assertThat(lost)
-        .as("lost")
-        .isEqualTo(
-            ids.stream().filter(id -> named(id, complete.follow()).findAny().isEmpty()).toList());
+    List<ItemId> counted = ids.stream().filter(id -> !lost.contains(id)).toList();
+    List<Item> done = counted.stream().flatMap(id -> named(id, true)).toList();
+    assertThat(lost).as("lost").allMatch(id -> named(id, complete.follow()).findAny().isEmpty());
+    assertThat(done).as("completed").hasSameSizeAs(counted);
+    for (ItemId id : counted) {
+      if (named(id, complete.follow()).findAny().isEmpty()) {
+        Item late = named(id, true).findAny().orElseThrow();
+        assertThat(items.stream().filter(late::sharesGroup).filter(one -> isAhead(one, late)))
+            .as("the items that block the late complete of %s", late)
+            .allMatch(one -> !one.leased && done.contains(one));
+      }
+    }
     if (complete.partial() || lost.isEmpty()) {
-      items.removeAll(ids.stream().flatMap(id -> named(id, complete.follow())).toList());
+      items.removeAll(done);
     }
   }
 

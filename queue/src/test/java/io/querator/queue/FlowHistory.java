@@ -59,6 +59,9 @@ final class FlowHistory {
   /// All that were ever leased.
   private final List<ItemId> ids = new ArrayList<>();
 
+  /// The ids of the last worker call.
+  private List<ItemId> lastNamed = List.of();
+
   private final List<Runnable> afterTurn = new ArrayList<>();
   private int items;
 
@@ -136,6 +139,9 @@ final class FlowHistory {
     loop.settle();
     loop.settle();
     loop.nextCommit = CommitFault.NONE;
+    if (!undisturbed) {
+      model.mayHaveReloaded();
+    }
     afterTurn.forEach(Runnable::run);
     afterTurn.clear();
     if (waiter != null && collect(waiter, roomy && undisturbed).isEmpty()) {
@@ -179,6 +185,7 @@ final class FlowHistory {
         };
     loop.loop.step();
     loop.duringRead = () -> {};
+    model.mayHaveReloaded();
     if (loop.loop.stats().status() == PartitionStats.Status.FAILING) {
       assertThat(loop.room.leave(waiter, Outcome.Reason.TIMEOUT)).isTrue();
       restart();
@@ -192,15 +199,14 @@ final class FlowHistory {
   }
 
   private void command() {
-    List<ItemId> named = someIds();
+    List<ItemId> named = oneIn(6) ? lastNamed : someIds();
+    lastNamed = named;
     long delay = oneIn(3) ? random.nextInt(1, 40) * SECOND : 0;
     long at = loop.clock.micros() + delay;
     switch (named.isEmpty() ? 0 : random.nextInt(12)) {
       case 0, 1, 2, 3 -> produce(at);
       case 4, 5, 6 ->
-          submit(
-              new LeaseCommand.Complete(named, true),
-              lost -> model.items.removeAll(model.named(named, lost)));
+          submit(new LeaseCommand.Complete(named, true), lost -> model.completed(named, lost));
       case 7, 8 ->
           submit(retry(named, at, false), lost -> model.retried(model.named(named, lost), at));
       case 9 -> {
@@ -237,13 +243,13 @@ final class FlowHistory {
         named.stream().map(id -> new LeaseCommand.RetryItem(id, at, dead)).toList(), true);
   }
 
-  /// Some that are leased, and perhaps one that was.
+  /// Some that are leased, some whose leases have run out, and perhaps any other.
   private List<ItemId> someIds() {
     Stream<ItemId> late =
         ids.isEmpty() || oneIn(2) ? Stream.of() : Stream.of(ids.get(random.nextInt(ids.size())));
-    return Stream.concat(late, model.in(State.LEASED).filter(_ -> oneIn(3)).map(item -> item.id))
-        .distinct()
-        .toList();
+    Stream<ItemId> expired = model.lateIds().stream().filter(_ -> oneIn(4));
+    Stream<ItemId> leased = model.in(State.LEASED).filter(_ -> oneIn(3)).map(item -> item.id);
+    return Stream.of(late, expired, leased).flatMap(some -> some).distinct().toList();
   }
 
   private void clear(RemovalCommand.Clear clear) {

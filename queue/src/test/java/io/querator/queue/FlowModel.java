@@ -16,6 +16,7 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.HashSet;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -96,6 +97,12 @@ final class FlowModel {
 
   /// In the order of their places.
   final List<Item> items = new ArrayList<>();
+
+  /// By the ids of the deliveries whose leases have run out.
+  private final Map<ItemId, Item> expired = new LinkedHashMap<>();
+
+  /// Those of them that a reload may have forgotten.
+  private final Set<ItemId> forgettable = new HashSet<>();
 
   private final Flow flow;
   private final boolean strict;
@@ -304,6 +311,49 @@ final class FlowModel {
     return held;
   }
 
+  /// The ids with which items that are still there could be completed late.
+  List<ItemId> lateIds() {
+    expired.values().retainAll(items);
+    return List.copyOf(expired.keySet());
+  }
+
+  void completed(List<ItemId> ids, List<ItemId> lost) {
+    List<Item> done = new ArrayList<>();
+    List<ItemId> counted = new ArrayList<>();
+    for (Item item : items) {
+      List<ItemId> late = ids.stream().filter(id -> expired.get(id) == item).toList();
+      List<ItemId> accepted = late.stream().filter(id -> !lost.contains(id)).toList();
+      boolean isHeld = item.state == State.LEASED && ids.contains(item.id);
+      boolean mayBeLate = !isHeld && isFreeAndFirst(item, done);
+      int least = mayBeLate && !forgettable.containsAll(late) ? 1 : 0;
+      assertThat(accepted)
+          .as("late completes of %s", item)
+          .hasSizeBetween(least, mayBeLate ? 1 : 0);
+      counted.addAll(isHeld ? List.of(item.id) : accepted);
+      if (isHeld || !accepted.isEmpty()) {
+        done.add(item);
+      }
+    }
+    assertThat(lost)
+        .as("lost")
+        .isEqualTo(ids.stream().filter(id -> !counted.contains(id)).toList());
+    items.removeAll(done);
+  }
+
+  /// Whether nobody holds an item of the group, and none comes before `item`, except those that are
+  /// `done`. That is true of every item without a group.
+  private boolean isFreeAndFirst(Item item, List<Item> done) {
+    return in(State.LEASED).noneMatch(item::sharesGroup)
+        && items.stream()
+            .takeWhile(other -> other != item)
+            .filter(other -> other.state == State.WAITING && !done.contains(other))
+            .noneMatch(other -> other.sharesGroup(item) && (strict || other.sharesSubqueue(item)));
+  }
+
+  void mayHaveReloaded() {
+    forgettable.addAll(expired.keySet());
+  }
+
   void extended(Item item, long deadline) {
     item.until = deadline;
   }
@@ -315,6 +365,7 @@ final class FlowModel {
   /// A new owner does not know the hold.
   void restarted() {
     heldUntil = 0;
+    mayHaveReloaded();
   }
 
   long blockedGroups() {
@@ -369,6 +420,7 @@ final class FlowModel {
 
   void passTo(long time) {
     now = time;
+    in(State.LEASED).filter(item -> item.until < now).forEach(item -> expired.put(item.id, item));
     for (Item item : items) {
       if (item.state == State.LEASED && item.until < now) {
         item.isolatedAttempt = item.attempts >= 2 ? item.attempts + 1 : item.isolatedAttempt;

@@ -120,6 +120,12 @@ final class History {
   /// Whether a clear has been answered in the step under way.
   private boolean cleared;
 
+  /// The deliveries that their workers have ended for certain.
+  private final Set<ItemId> ended = new HashSet<>();
+
+  /// What the last worker calls have done, so that they can be sent again.
+  private final List<Runnable> sent = new ArrayList<>();
+
   /// A command under way, and what its outcome tells the model.
   private record Call<R>(Submission<R> submission, Told<R> told) {}
 
@@ -484,7 +490,7 @@ final class History {
   // Acting
 
   private void act() {
-    switch (random.nextInt(29)) {
+    switch (random.nextInt(31)) {
       case 0, 1, 2, 3 -> produce(random.nextInt(1, 12), false);
       case 4 -> produce(1, random.nextInt(3) == 0);
       case 5, 6 -> produceKeyed();
@@ -502,7 +508,19 @@ final class History {
       case 23 -> releaseSome();
       case 24, 25 -> nextSome();
       case 26, 27 -> redriveSome();
+      case 28, 29 -> resend();
       default -> leaveOrAbandon();
+    }
+  }
+
+  private void send(Runnable workerCall) {
+    sent.add(workerCall);
+    workerCall.run();
+  }
+
+  private void resend() {
+    if (!sent.isEmpty()) {
+      sent.get(random.nextInt(Math.max(0, sent.size() - 10), sent.size())).run();
     }
   }
 
@@ -592,12 +610,14 @@ final class History {
   private final class Lost {
     private final List<ItemId> ids;
     private final List<Boolean> live;
+    private final List<ItemId> superseded;
     private final Map<String, Integer> touches;
 
     /// @param ids of a command that ends their leases
     private Lost(List<ItemId> ids) {
       this.ids = ids;
       live = ids.stream().map(model::isLive).toList();
+      superseded = ids.stream().filter(model::isSuperseded).toList();
       touches = model.touch(model.names(ids));
     }
 
@@ -613,7 +633,13 @@ final class History {
         }
         if (lost.isEmpty() || partial) {
           List<ItemId> done = ids.stream().filter(id -> !lost.contains(id)).toList();
-          model.event(event.apply(model.names(done)), false);
+          Event happened = event.apply(model.names(done));
+          assertThat(done).as("ended before " + happened).noneMatch(ended::contains);
+          if (!(happened instanceof Event.Completed)) {
+            assertThat(done).as("former holders in " + happened).noneMatch(superseded::contains);
+          }
+          ended.addAll(done);
+          model.event(happened, false);
         }
       } else if (outcome instanceof Outcome.Unknown) {
         model.event(event.apply(model.names(ids)), true);
@@ -624,7 +650,7 @@ final class History {
   private void completeSome() {
     List<ItemId> ids = pick(5);
     if (!ids.isEmpty()) {
-      complete(source, ids);
+      send(() -> complete(source, ids));
     }
   }
 
@@ -641,6 +667,10 @@ final class History {
     boolean byQueue = random.nextBoolean();
     boolean partial = random.nextBoolean();
     List<ItemId> ids = pick(4);
+    send(() -> retry(ids, byQueue, partial));
+  }
+
+  private void retry(List<ItemId> ids, boolean byQueue, boolean partial) {
     Lost lost = new Lost(ids);
     submit(
         source,
@@ -665,6 +695,10 @@ final class History {
   private void releaseSome() {
     boolean delayed = random.nextInt(3) == 0;
     List<ItemId> ids = pick(4);
+    send(() -> release(ids, delayed));
+  }
+
+  private void release(List<ItemId> ids, boolean delayed) {
     Lost lost = new Lost(ids);
     submit(
         source,
@@ -674,6 +708,12 @@ final class History {
 
   private void extendSome() {
     List<ItemId> ids = pick(5);
+    send(() -> extend(ids));
+  }
+
+  private void extend(List<ItemId> ids) {
+    List<ItemId> over =
+        ids.stream().filter(id -> ended.contains(id) || model.isSuperseded(id)).toList();
     List<Boolean> live = ids.stream().map(model::isLive).toList();
     Map<String, Integer> touches = model.touches(model.names(ids));
     submit(
@@ -686,6 +726,9 @@ final class History {
               held.add(live.get(i) && model.isStillLive(ids.get(i), touches));
             }
             assertThat(answers).extracting(Extended::id).isEqualTo(ids);
+            assertThat(answers)
+                .as("extensions by former holders")
+                .allMatch(answer -> answer.isLost() || !over.contains(answer.id()));
             model.extended(answers, held);
           }
         });
@@ -695,6 +738,10 @@ final class History {
     List<ItemId> ids = pick(4).stream().distinct().toList();
     List<ItemId> completed = ids.subList(0, random.nextInt(ids.size() + 1));
     List<ItemId> failed = ids.subList(completed.size(), ids.size());
+    send(() -> next(completed, failed));
+  }
+
+  private void next(List<ItemId> completed, List<ItemId> failed) {
     Lost lostCompleted = new Lost(completed);
     Lost lostFailed = new Lost(failed);
     Waiter waiter = new Waiter("client" + ++clients, random.nextInt(1, 10));

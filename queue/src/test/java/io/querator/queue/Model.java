@@ -32,6 +32,7 @@ final class Model {
   private final Map<PartitionKey, Set<String>> seen = new HashMap<>();
   private final Map<String, LeasedItem> lastLease = new HashMap<>();
   private final List<LeasedItem> answers = new ArrayList<>();
+  private final Set<ItemId> deliveries = new HashSet<>();
 
   /// Of [#answers], those whose leases may not have ended yet.
   private final List<LeasedItem> perhapsHeld = new ArrayList<>();
@@ -159,7 +160,7 @@ final class Model {
     for (LeasedItem item : items) {
       PartitionKey key = item.id().partition();
       String name = Rows.name(item.content());
-      assertThat(rows.name(item.id())).as("an earlier delivery with the id of " + name).isNull();
+      assertThat(deliveries.add(item.id())).as("a delivery of %s has a new id", name).isTrue();
       rows.named(item.id(), name);
       answers.add(item);
       perhapsHeld.add(item);
@@ -255,6 +256,12 @@ final class Model {
 
   void touchAll() {
     touch(rows.names());
+  }
+
+  /// Whether a client has been told of a later delivery of the item.
+  boolean isSuperseded(ItemId id) {
+    LeasedItem last = lastLease.get(rows.name(id) + "@" + id.partition());
+    return last != null && !last.id().equals(id);
   }
 
   /// Whether a command that is sent now must find the item leased.
@@ -434,6 +441,9 @@ final class Model {
         if (answered(key, name) || uncertain.getOrDefault(key, false)) {
           next.add(Kind.LEASED);
         }
+        if (events.happened(key, name, Event.Completed.class)) {
+          next.add(Kind.ABSENT); // History checks which ids may complete it late.
+        }
         if (expired) {
           next.add(noDeadQueue ? Kind.ABSENT : Kind.WAITING_DEAD);
           next.add(Kind.WAITING_DEAD);
@@ -473,7 +483,8 @@ final class Model {
         if (was.kind() != Kind.SCHEDULED || was.head().dueAt() <= now) {
           next.add(Kind.READY);
         }
-        if (events.cleared(key, clear -> clear.scheduled())) {
+        if (events.cleared(key, clear -> clear.scheduled())
+            || events.happened(key, name, Event.Completed.class)) {
           next.add(Kind.ABSENT);
         }
       }

@@ -35,8 +35,8 @@ public record RefusedIds(ItemReader items) {
   private static final Hint LATE =
       new Hint(
           "",
-          "an id ends with its lease: the item was completed, given back, or its lease ran out and"
-              + " it goes on under a new id; complete within the queue's lease_timeout",
+          "an id ends with its lease: the item was completed, retried or released, or its lease ran"
+              + " out; extend the lease of a long job, or raise the queue's lease_timeout",
           "");
 
   /// @param verb the requested action for error messages, such as `completed` or `retried`

@@ -64,8 +64,13 @@ final class FlowRules {
       for (Entry.Leased leased : lease.items()) {
         long until =
             givenUpAt.getOrDefault(new Entry.Held(leased.payload(), leased.id()), deadline);
-        deliveries.add(
-            new Delivery(FlowItem.of(leased.payload()), lease, Math.min(until, deadline)));
+        FlowItem item = FlowItem.of(leased.payload());
+        if (item.group().isEmpty()) { // A late complete may end the lease of such an item.
+          for (Entry.Complete call : completesOf(item)) {
+            until = Math.min(until, call.span().start());
+          }
+        }
+        deliveries.add(new Delivery(item, lease, Math.min(until, deadline)));
       }
     }
     deliveries.sort(Comparator.comparingLong(Delivery::from));

@@ -35,11 +35,8 @@ final class HolderRules {
     List<Delivery> deliveries = evidence.byLife(item);
     item.completes().forEach(complete -> check(item, deliveries, complete));
     item.extensions().forEach(extend -> check(item, deliveries, extend));
-    for (Entry.Release release : item.releases()) {
-      item.held(release.client(), release.items(), release.span().start())
-          .filter(held -> release.lost().contains(held.item().id()))
-          .ifPresent(held -> checkLost(item, held, release, release.span()));
-    }
+    item.retries().forEach(retry -> check(item, deliveries, retry));
+    item.releases().forEach(release -> check(item, deliveries, release));
   }
 
   /// An item breaks a rule once, since each violation shows its whole history.
@@ -52,8 +49,42 @@ final class HolderRules {
   private void check(Item item, List<Delivery> deliveries, Entry.Complete complete) {
     Optional<Delivery> held =
         item.held(complete.client(), complete.items(), complete.span().start());
-    if (complete.result() == Result.OK && isLeasedAgain(deliveries, held, complete.span())) {
-      broken(Rule.ONLY_THE_HOLDER_COMPLETES, item, "it is completed by a lease that is over");
+    if (complete.result() != Result.OK || held.isEmpty()) {
+      return;
+    }
+    if (Holdings.isReleased(item, held.get()) || isRetried(item, held.get())) {
+      broken(Rule.ONLY_THE_HOLDER_COMPLETES, item, "it is completed by a worker that gave it back");
+    } else if (deliveries.stream()
+        .skip(deliveries.indexOf(held.get()))
+        .anyMatch(later -> !later.queue().equals(complete.queue()))) {
+      broken(Rule.ONLY_THE_HOLDER_COMPLETES, item, "it is completed although it has died");
+    }
+  }
+
+  private static boolean isRetried(Item item, Delivery delivery) {
+    return item.retries().stream()
+        .filter(retry -> retry.result() == Result.OK)
+        .anyMatch(retry ->
+            item.held(retry.client(), retry.items(), retry.span().start())
+                .equals(Optional.of(delivery)));
+  }
+
+  private void check(Item item, List<Delivery> deliveries, Entry.Retry retry) {
+    Optional<Delivery> held = item.held(retry.client(), retry.items(), retry.span().start());
+    if (retry.result() == Result.OK && isLeasedAgain(deliveries, held, retry.span())) {
+      broken(Rule.ONLY_THE_HOLDER_COMPLETES, item, "it is retried by a lease that is over");
+    }
+  }
+
+  private void check(Item item, List<Delivery> deliveries, Entry.Release release) {
+    Optional<Delivery> held = item.held(release.client(), release.items(), release.span().start());
+    if (held.isEmpty() || release.result() != Result.OK) {
+      return;
+    }
+    if (release.lost().contains(held.get().item().id())) {
+      checkLost(item, held.get(), release, release.span());
+    } else if (isLeasedAgain(deliveries, held, release.span())) {
+      broken(Rule.ONLY_THE_HOLDER_COMPLETES, item, "it is released by a lease that is over");
     }
   }
 

@@ -66,13 +66,14 @@ final class Holdings {
     return item.held(client, items, call.start()).filter(delivery::equals).isPresent();
   }
 
-  /// Whether the holder may have ended a lease itself until a moment.
+  /// Whether the holder, or a late complete, may have ended a lease until a moment.
   ///
   /// @param but a call that does not count
   static boolean isEnded(Item item, Delivery delivery, Entry but, long until) {
     Entry.Held held = new Entry.Held(item.payload(), delivery.item().id());
     return item.completes().stream()
-            .anyMatch(one -> one.items().contains(held) && one.span().start() <= until)
+            .filter(one -> one.items().contains(held) || one.result() != Result.FAILED)
+            .anyMatch(one -> one.span().start() <= until)
         || item.retries().stream()
             .anyMatch(one -> one.items().contains(held) && one.span().start() <= until)
         || releases(item, delivery)

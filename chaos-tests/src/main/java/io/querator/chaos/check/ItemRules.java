@@ -97,6 +97,9 @@ final class ItemRules {
   }
 
   private void checkCompleted(Item item) {
+    if (item.completes().stream().filter(one -> one.result() == Result.OK).count() > 1) {
+      broken(Rule.COMPLETED_STAYS_COMPLETED, item, "it is completed twice");
+    }
     for (Entry.Complete complete : item.completes()) {
       if (complete.result() == Result.OK) {
         if (!item.rests().isEmpty()) {

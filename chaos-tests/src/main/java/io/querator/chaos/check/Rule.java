@@ -12,9 +12,11 @@ public enum Rule {
   AN_ITEM_IS_THERE_ONCE(Kind.SAFETY),
   /// An item is leased again only after a retry, a release, or the expiry of its lease.
   ONE_LEASE_AT_A_TIME(Kind.SAFETY),
-  /// Only the holder of a lease can complete the item or extend the lease.
+  /// Only the holder of a lease can end or extend it. The exception is a complete by a worker whose
+  /// lease has run out, unless the item has died since, or has a group and another holder.
   ONLY_THE_HOLDER_COMPLETES(Kind.SAFETY),
-  /// An extend or release reports a lease as lost only if it has expired.
+  /// An extend or release reports a lease as lost only if it has expired, or the item was
+  /// completed.
   A_LEASE_LASTS(Kind.SAFETY),
   /// No response has an item whose lease the node knows to have expired.
   NO_EXPIRED_LEASE_IS_DELIVERED(Kind.SAFETY),

@@ -15,12 +15,14 @@ import org.jspecify.annotations.Nullable;
 
 /// Leases items and does with each what consumers do: most are completed, half of them by the call
 /// that leases the next ones. Some are retried now, later or as dead, released, completed after
-/// their lease was extended, forgotten, or completed or extended too late.
+/// their lease was extended, forgotten, or completed or extended too late. Every kind of call is
+/// sometimes sent again, when other workers may have its items.
 final class Consumer {
   private static final int BATCH_MAX = 60;
   private static final int LATER_MIN_MILLIS = 300;
   private static final int LATER_MAX_MILLIS = 3_000;
   private static final int LATE_MILLIS = 1_000;
+  private static final int RESENT_ONE_IN = 5;
   private static final int WORK_MAX_MILLIS = 60;
   private static final Duration LEASE_TIMEOUT = Duration.ofSeconds(2);
 
@@ -31,9 +33,8 @@ final class Consumer {
 
   /// What is done with an item, and how often of a hundred.
   private enum Way {
-    COMPLETE(66),
+    COMPLETE(69),
     COMPLETE_EXTENDED(4),
-    COMPLETE_TWICE(3),
     COMPLETE_LATE(3),
     RETRY(6),
     RETRY_LATER(4),
@@ -93,9 +94,40 @@ final class Consumer {
     List<QueueLeaseItem> completed = next ? taken(ways, Way.COMPLETE) : List.of();
     List<QueueLeaseItem> retried = next ? taken(ways, Way.RETRY) : List.of();
     ways.forEach((way, items) -> settle(queue, partition, way, items));
-    return next
-        ? calls.next(queue, partition, completed, retried, random.nextInt(1, BATCH_MAX))
-        : null;
+    if (!next) {
+      return null;
+    }
+    int batch = random.nextInt(1, BATCH_MAX);
+    QueueLeaseResponse leased = calls.next(queue, partition, completed, retried, batch);
+    if (random.nextInt(RESENT_ONE_IN) > 0) {
+      return leased;
+    }
+    if (leased != null) {
+      calls.complete(queue, leased.getPartition(), leased.getItemsList());
+    }
+    return calls.next(queue, partition, completed, retried, batch);
+  }
+
+  /// Makes a call, and sometimes makes it again a little later.
+  private void send(Runnable call) {
+    call.run();
+    if (random.nextInt(RESENT_ONE_IN) == 0) {
+      int millis = random.nextInt(LATE_MILLIS);
+      later(() -> {
+        run.pause(millis);
+        call.run();
+      });
+    }
+  }
+
+  private void release(
+      Entry.Queue queue, int partition, List<QueueLeaseItem> items, Duration delay) {
+    Runnable call = () -> calls.release(queue, partition, items, delay);
+    if (run.mix().upgrade()) {
+      call.run(); // Previous release: its nodes lease a released item again under the same id.
+    } else {
+      send(call);
+    }
   }
 
   private static List<QueueLeaseItem> taken(Map<Way, List<QueueLeaseItem>> ways, Way way) {
@@ -105,11 +137,7 @@ final class Consumer {
 
   private void settle(Entry.Queue queue, int partition, Way way, List<QueueLeaseItem> items) {
     switch (way) {
-      case COMPLETE -> calls.complete(queue, partition, items);
-      case COMPLETE_TWICE -> {
-        calls.complete(queue, partition, items);
-        calls.complete(queue, partition, items);
-      }
+      case COMPLETE -> send(() -> calls.complete(queue, partition, items));
       case COMPLETE_LATE ->
           later(() -> {
             run.pause(queue.leaseMillis() + LATE_MILLIS);
@@ -124,17 +152,20 @@ final class Consumer {
           });
       case EXTEND_LATE ->
           later(() -> {
+            calls.extend(queue, partition, items, Duration.ofMillis(queue.leaseMillis()));
             run.pause(queue.leaseMillis() + LATE_MILLIS);
             calls.extend(queue, partition, items, Duration.ofMillis(queue.leaseMillis()));
           });
-      case RELEASE -> calls.release(queue, partition, items, Duration.ZERO);
-      case RELEASE_LATER ->
-          calls.release(queue, partition, items, Duration.ofMillis(laterMillis()));
-      case RETRY -> calls.retry(queue, partition, items, Due.NOW, false);
-      case RETRY_LATER -> calls.retry(queue, partition, items, run.in(laterMillis()), false);
+      case RELEASE -> release(queue, partition, items, Duration.ZERO);
+      case RELEASE_LATER -> release(queue, partition, items, Duration.ofMillis(laterMillis()));
+      case RETRY -> send(() -> calls.retry(queue, partition, items, Due.NOW, false));
+      case RETRY_LATER -> {
+        Due due = run.in(laterMillis());
+        send(() -> calls.retry(queue, partition, items, due, false));
+      }
       case DEAD -> {
         if (!queue.deadQueue().isEmpty()) {
-          calls.retry(queue, partition, items, Due.NOW, true);
+          send(() -> calls.retry(queue, partition, items, Due.NOW, true));
         }
       }
       case FORGET -> {}

@@ -135,11 +135,15 @@ class CheckerTest extends WrittenHistory {
   }
 
   @Test
-  void findsACompleteByALeaseThatIsOver() {
+  void passesALateCompleteButNotASecondOne() {
     produce(0, 1, Result.OK, "a").lease(2, 3, item("a", 1, 1)).lease(4, 1_100, item("a", 2, 2));
     complete(1_200, 1_201, Result.OK, "a", 1);
 
-    assertThat(broken()).containsExactly(Rule.ONLY_THE_HOLDER_COMPLETES);
+    assertThat(broken()).isEmpty();
+
+    complete(1_300, 1_301, Result.OK, "a", 2);
+
+    assertThat(broken()).containsExactly(Rule.COMPLETED_STAYS_COMPLETED);
   }
 
   @Test

@@ -134,6 +134,40 @@ class WorkerCallsTest extends WrittenHistory {
     assertThat(broken()).containsExactly(Rule.AN_ITEM_IS_THERE_ONCE);
   }
 
+  @Test
+  void findsAResentReleaseThatEndsALaterLease() {
+    release(6, 7, "a", 1, 1, false).lease(8, 9, item("a", 3, 1)).release(10, 11, "a", 1, 1, true);
+    keep();
+    assertThat(broken()).isEmpty();
+
+    release(12, 13, "a", 1, 1, false);
+
+    assertThat(broken()).containsExactly(Rule.ONLY_THE_HOLDER_COMPLETES);
+  }
+
+  @Test
+  void findsARetryByAFormerHolder() {
+    lease(1_100, 1_200, item("a", 3, 2)).retry(1_201, 1_202, "a", 1, 0, false);
+    keep();
+
+    assertThat(broken()).containsExactly(Rule.ONLY_THE_HOLDER_COMPLETES);
+  }
+
+  @Test
+  void findsALateCompleteOfADeliveryThatDidNotExpire() {
+    retry(4, 5, "a", 1, 0, false).complete(1_200, 1_201, Result.OK, "a", 1);
+
+    assertThat(broken()).containsExactly(Rule.ONLY_THE_HOLDER_COMPLETES);
+  }
+
+  @Test
+  void passesALeaseThatIsLostToALateComplete() {
+    lease(1_100, 1_200, item("a", 3, 2)).complete(1_201, 1_202, Result.OK, "a", 1);
+    extend(1_203, 1_204, "a", 3, true);
+
+    assertThat(broken()).isEmpty();
+  }
+
   // Next
 
   @Test

@@ -71,6 +71,7 @@ public final class PartitionMemory {
   public final LocalLimit limit = new LocalLimit();
   public final ReleaseCounts releases = new ReleaseCounts();
   public final UndeliveredLeases undelivered;
+  public final ExpiredDeliveries expiredDeliveries;
 
   public final EndedLeases endedLeases = new EndedLeases();
   public final LayoutRecord layout = new LayoutRecord();
@@ -157,6 +158,7 @@ public final class PartitionMemory {
     cancels = new CancelMemory(this);
     heads = new HeadCaches(this);
     keyFilters = new KeyFilters(evictableShare(), clock);
+    expiredDeliveries = new ExpiredDeliveries(evictableShare());
     lowWater = opened.lowWater();
     PositionRange stored = new PositionRange(lowWater.ready(), positions.last());
     backlogs = new PriorityBacklogs(new PriorityBacklog(this, limits, ItemHead.READY, stored));
@@ -216,6 +218,7 @@ public final class PartitionMemory {
     }
     keyFilters.evictExcess();
     chains.keptCache.evictExcess();
+    expiredDeliveries.evictExcess();
     heads.limit();
   }
 

@@ -125,8 +125,7 @@ final class Attempts {
   }
 
   private Fate expire(ItemHead head, String error) {
-    endLease(head);
-    turn.totals().leasesExpired++;
+    endExpiredLease(head);
     turn.chain().failed(head, ItemChain.Failure.LEASE_EXPIRED);
     if (turn.settings().isExhausted(head.attempts())) {
       return giveUp(head, DropReason.ATTEMPTS_EXHAUSTED, error, turn.attemptToIsolate(head));
@@ -139,10 +138,18 @@ final class Attempts {
   }
 
   private Fate expireUncounted(ItemHead head) {
-    endLease(head);
-    turn.totals().leasesExpired++;
+    endExpiredLease(head);
     turn.requeue(head, uncounted(head));
     return Fate.STAYS;
+  }
+
+  /// SQS has its own rules for late calls, which [FollowCommands] implements.
+  private void endExpiredLease(ItemHead head) {
+    if (!memory.leases.isHeldBySqs(head.position())) {
+      memory.expiredDeliveries.add(memory.deliveryId(head));
+    }
+    endLease(head);
+    turn.totals().leasesExpired++;
   }
 
   private boolean isPushed(ItemHead head) {

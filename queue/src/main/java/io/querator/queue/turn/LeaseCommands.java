@@ -30,24 +30,57 @@ final class LeaseCommands {
   private final TurnContext turn;
   private final PartitionMemory memory;
   private final Attempts attempts;
+  private final LateCompletes lateCompletes;
   private final List<Runnable> replies;
 
   /// @param replies actions that run after the turn is committed
-  LeaseCommands(TurnContext turn, List<Runnable> replies) {
+  LeaseCommands(TurnContext turn, RemovalCommands removals, List<Runnable> replies) {
     this.turn = turn;
     this.memory = turn.memory();
     this.attempts = turn.attempts();
+    this.lateCompletes = new LateCompletes(turn, removals);
     this.replies = replies;
   }
 
   List<ItemId> complete(LeaseCommand.Complete complete) {
-    List<ItemId> lost = lostOrCancelled(complete.ids());
-    if (lost.isEmpty() || complete.partial()) {
-      complete(complete.ids(), complete.completions());
+    Completing completing = prepare(complete.ids(), complete.completions());
+    if (completing.lost.isEmpty() || complete.partial()) {
+      completeLate(completing);
+      completeLeased(complete.ids(), complete.completions());
+      keepLost(completing);
     } else {
-      endCancelled(lost);
+      endCancelled(completing.lost);
     }
-    return lost;
+    return completing.lost;
+  }
+
+  /// The ids of a command that are not leased.
+  ///
+  /// @param late those that count nevertheless, see [LateCompletes#find]
+  /// @param lost the others, and those of cancelled items
+  private record Completing(
+      Map<ItemId, ItemHead> late, List<ItemId> lost, Map<ItemId, Completion> completions) {}
+
+  private Completing prepare(List<ItemId> ids, Map<ItemId, Completion> completions) {
+    List<ItemId> lost = lostOrCancelled(ids);
+    if (lost.isEmpty()) {
+      return new Completing(Map.of(), lost, completions);
+    }
+    Map<ItemId, ItemHead> late = lateCompletes.find(lost, ids);
+    return new Completing(
+        late, lost.stream().filter(id -> !late.containsKey(id)).toList(), completions);
+  }
+
+  private void completeLate(Completing command) {
+    command.late.forEach((id, row) ->
+        lateCompletes.complete(row, command.completions.getOrDefault(id, Completion.NONE)));
+  }
+
+  /// If the next turn continues the command, it must not accept an id that is reported as lost.
+  private void keepLost(Completing command) {
+    if (turn.hasDeferred) {
+      command.lost.forEach(memory.expiredDeliveries::forget);
+    }
   }
 
   List<ItemId> retry(LeaseCommand.Retry retry) {
@@ -81,11 +114,15 @@ final class LeaseCommands {
   }
 
   List<ItemId> next(LeaseCommand.Next next) {
-    List<ItemId> lost = lostOrCancelled(next.completed());
+    Completing completing = prepare(next.completed(), next.completions());
+    completeLate(completing); // This can end a lease that the command would retry.
     List<ItemId> lostToo = lost(ids(next.failed()));
-    complete(next.completed(), next.completions());
+    completeLeased(next.completed(), next.completions());
     next.failed().forEach(this::retry);
-    return lostToo.isEmpty() ? lost : Stream.concat(lost.stream(), lostToo.stream()).toList();
+    keepLost(completing);
+    return lostToo.isEmpty()
+        ? completing.lost
+        : Stream.concat(completing.lost.stream(), lostToo.stream()).toList();
   }
 
   private static List<ItemId> ids(List<RetryItem> retries) {
@@ -129,7 +166,8 @@ final class LeaseCommands {
     return head;
   }
 
-  private void complete(List<ItemId> ids, Map<ItemId, Completion> completions) {
+  /// Completes those of `ids` that are leased.
+  void completeLeased(List<ItemId> ids, Map<ItemId, Completion> completions) {
     for (ItemId id : ids) {
       ItemHead head = find(id);
       // There is no head if the lease has ended, or if the command lists the id twice.

@@ -117,8 +117,8 @@ public final class Turn {
     turnContext = new TurnContext(store, memory, settings, totals, context, budget, now);
     time = new Timeouts(turnContext, rowsMax);
     incoming = new IncomingItems(turnContext, prefetch);
-    leased = new LeaseCommands(turnContext, replies);
     removals = new RemovalCommands(turnContext, prefetch.heads());
+    leased = new LeaseCommands(turnContext, removals, replies);
   }
 
   public PartitionMemory memory() {
@@ -361,7 +361,8 @@ public final class Turn {
           case AddCommand.FindAffinityKeys question ->
               new AffinityGuard(turnContext, incoming).find(question);
           case AddCommand.FindKey(var key) -> Optional.ofNullable(incoming.known(key));
-          case LeaseCommand.Complete complete when complete.follow() -> late().complete(complete);
+          case LeaseCommand.Complete complete when complete.follow() ->
+              following().complete(complete);
           case LeaseCommand.Complete complete -> leased.complete(complete);
           case LeaseCommand.Split split -> leased.split(split);
           case JobCommand.Watch(var position) -> memory().chains.watches.watch(position);
@@ -422,15 +423,15 @@ public final class Turn {
 
   private List<LeaseCommand.Extended> extend(LeaseCommand.Extend extend) {
     List<LeaseCommand.Extended> results =
-        extend.follow() ? late().extend(extend) : leased.extend(extend);
+        extend.follow() ? following().extend(extend) : leased.extend(extend);
     if (extend.exact()) {
       time.expireLeases(); // A lease that was shortened to zero ends in this turn.
     }
     return results;
   }
 
-  private LateCommands late() {
-    return new LateCommands(turnContext, leased, removals);
+  private FollowCommands following() {
+    return new FollowCommands(turnContext, leased, removals);
   }
 
   public void lowWater(LowWater mark) {

@@ -356,6 +356,11 @@ public final class TurnChanges {
     return bytesMax / MOVE_FACTOR;
   }
 
+  /// Returns the size of the rows that one command may delete in a turn.
+  long deletableByCommand() {
+    return bytesMax * DELETE_DIVISOR;
+  }
+
   /// Returns the size of the rows that the turn can still delete.
   public long deletableBytes() {
     return (bytesMax - bytes) * DELETE_DIVISOR;

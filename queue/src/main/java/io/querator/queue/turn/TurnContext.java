@@ -501,6 +501,7 @@ public final class TurnContext {
   /// Makes an item wait for its parts, a signal or a time. This is a retry with the timeout as its
   /// delay, after which the item's attempts and expiry start again.
   void split(ItemHead head, SplitRequest request) {
+    memory.expiredDeliveries.forgetItem(head);
     chain.split(head, request);
     boolean needsJobFormat = request.isWait() || !request.gather().isEmpty();
     if (needsJobFormat) {
@@ -556,6 +557,7 @@ public final class TurnContext {
   /// Deletes an item that has ended, or moves it among the kept rows if its queue keeps such items.
   /// [ChainTurn#finish] then sets the row's final due time.
   private void keepOrRemove(ItemHead head, String error) {
+    memory.expiredDeliveries.forgetItem(head);
     if (settings.keeping().keeps()) {
       // Only a late complete can end an item that this turn has already moved.
       ItemHead stored = changes.movedTo(head.position()) != null ? unmove(head) : head;
@@ -736,6 +738,7 @@ public final class TurnContext {
     Move move =
         new Move(head.position(), to, placedAt, dueAt, attempts, sourceId, expireAt, newExtra);
     chain.moved(head, move);
+    memory.expiredDeliveries.moved(head, move);
     return move;
   }
 
@@ -762,6 +765,7 @@ public final class TurnContext {
     chain.removed(head);
     changes.remove(head);
     memory.counts.removeScheduled(head);
+    memory.expiredDeliveries.forgetItem(head);
   }
 
   public static KeyHash sourceKey(String sourceId) {
@@ -774,8 +778,10 @@ public final class TurnContext {
     }
   }
 
-  /// Deletes the import record, marker and release count of a row that is being deleted.
+  /// Deletes the import record, marker, release count and expired deliveries of a row that is being
+  /// deleted.
   void forgetKeys(ItemHead head) {
+    memory.expiredDeliveries.forgetItem(head);
     forgetSource(head);
     leavePosition(head);
   }

@@ -90,8 +90,9 @@ final class GivenBackTest {
     release(partition, 0);
     release(partition, 0);
     partition.restart();
+    String origin = ItemId.of(LoopHarness.KEY, partition.storedRows().getFirst()).toString();
     LeasedItem twice = partition.lease(1).getFirst();
-    assertThat(twice.extra()).isEqualTo(ItemExtra.NONE.released(2));
+    assertThat(twice.extra()).isEqualTo(ItemExtra.NONE.released(2).orOrigin(origin));
     assertThat(
             partition
                 .call(new InspectCommand.Describe(new long[] {twice.id().position()}))

@@ -10,6 +10,7 @@ import io.querator.queue.CommitListener;
 import io.querator.queue.ControlCommand;
 import io.querator.queue.DropReason;
 import io.querator.queue.ItemId;
+import io.querator.queue.LeaseCommand;
 import io.querator.queue.LeaseCommand.Complete;
 import io.querator.queue.LeaseCommand.Retry;
 import io.querator.queue.LeaseCommand.RetryItem;
@@ -83,7 +84,7 @@ final class PartitionLoopTest {
   }
 
   @Test
-  void refusesACompleteAfterTheLeaseRanOut() {
+  void refusesAReleaseAfterTheLeaseRanOut() {
     LoopHarness partition = LoopHarness.simple();
     partition.produce("a");
     ItemId id = partition.lease(1).getFirst().id();
@@ -92,7 +93,8 @@ final class PartitionLoopTest {
     assertThat(partition.loop.stats().leased()).as("within the grace period").isEqualTo(1);
     partition.advance(GRACE);
 
-    assertThat(partition.call(new Complete(List.of(id)))).isEqualTo(new Done<>(List.of(id)));
+    assertThat(partition.call(new LeaseCommand.Release(List.of(id), 0)))
+        .isEqualTo(new Done<>(List.of(id)));
     LeasedItem again = partition.lease(1).getFirst();
     assertThat(again.attempts()).isEqualTo(2);
     assertThat(again.id()).isGreaterThan(id);

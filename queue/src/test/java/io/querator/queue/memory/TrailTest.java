@@ -29,12 +29,12 @@ final class TrailTest {
   }
 
   @Test
-  void doesNotFollowAnIdOfAnotherPartitionOrSecond() {
+  void doesNotFollowAnIdOfAnotherPartitionOrAnEarlierRow() {
     Trail trail = new Trail();
     trail.add(id(1), 2);
 
     assertThat(trail.follow(ItemId.of(new PartitionKey(8), PLACED_AT, 1))).isEqualTo(1);
-    assertThat(trail.follow(ItemId.of(KEY, PLACED_AT + 1_000_000, 1))).isEqualTo(1);
+    assertThat(trail.follow(ItemId.of(KEY, PLACED_AT - 1_000_000, 1))).isEqualTo(1);
   }
 
   @Test

@@ -60,11 +60,11 @@ final class JobCommandsIT {
     String id = job("released");
     User former = program("released");
     api("queue.release", "released", "'ids': ['" + id + "']");
-    api("queue.lease", "released", "'client_id': 'next', 'batch_size': 1, 'request_timeout': '1m'");
+    User next = program("released");
 
     assertThat(former.run("checkpoint save epoch 1").with(1).err()).contains("leased");
     former.with("QUERATOR_ITEM_RELEASES", "one").run("checkpoint save epoch 1").with(2);
-    former.with("QUERATOR_ITEM_RELEASES", "1").ok("checkpoint save epoch 1");
+    next.ok("checkpoint save epoch 1");
   }
 
   @Test

@@ -122,17 +122,13 @@ class CompleteRetryIT {
   }
 
   @Test
-  void looksInOnePartitionOnly() {
+  void takesThePartitionFromTheId() {
     TestQueue queue = server.queue(info -> info.setRequestedPartitions(2));
     queue.produce("a");
     String id = queue.leaseOne().getId();
 
-    Answer elsewhere = queue.complete(1, List.of(id));
-    Answer here = queue.complete(0, List.of(id));
-
-    assertThat(elsewhere.reply().getMessage())
-        .isEqualTo("invalid storage id; '" + id + "' does not exist");
-    assertThat(here.status()).isEqualTo(200);
+    assertThat(queue.complete(1, List.of(id)).status()).isEqualTo(200);
+    assertThat(queue.total()).isZero();
   }
 
   @Test

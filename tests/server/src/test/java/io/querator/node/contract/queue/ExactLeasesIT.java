@@ -80,8 +80,7 @@ public final class ExactLeasesIT {
 
     assertThat(first.getItems(0).getFirstLeasedAt())
         .isEqualTo(first.getItems(0).getLeaseDeadline());
-    assertThat(api.send(Call.QUEUE_COMPLETE, late(queue, first).setFollow(false)).status())
-        .isEqualTo(400);
+    assertThat(queue.retry(0, TestQueue.ids(first)).status()).isEqualTo(400);
     assertThat(api.send(Call.QUEUE_COMPLETE, late(queue, first)).status()).isEqualTo(200);
     assertThat(queue.total()).isZero();
     assertNoItems(queue);

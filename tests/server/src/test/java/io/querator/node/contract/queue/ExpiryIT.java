@@ -46,19 +46,19 @@ class ExpiryIT {
   }
 
   @Test
-  void acceptsACompleteUntilTheLeaseHasExpired() {
-    int completed = 0;
+  void acceptsARetryUntilTheLeaseHasExpired() {
+    int retried = 0;
     // a slow machine is seldom in time
-    for (int i = 0; completed < 3 && i < 50; i++) {
+    for (int i = 0; retried < 3 && i < 50; i++) {
       TestQueue queue = server.queue(info -> info.setLeaseTimeout("300ms"));
       queue.produce("a");
       QueueLeaseItem item = queue.leaseOne();
       Instant deadline = Times.instant(item.getLeaseDeadline());
       await().pollInterval(Duration.ofMillis(1)).until(() -> Instant.now().isAfter(deadline));
 
-      completed += queue.complete(item.getId()).ok() ? 1 : 0;
+      retried += queue.retry(TestQueue.retried(item.getId())).ok() ? 1 : 0;
     }
-    assertThat(completed).as("the machine is too slow for this test").isPositive();
+    assertThat(retried).as("the machine is too slow for this test").isPositive();
   }
 
   @Test
@@ -76,10 +76,9 @@ class ExpiryIT {
         .extracting(QueueLeaseItem::getAttempts)
         .containsExactly(1, 2, 2, 2);
     String late = expired.getItems(0).getId();
-    assertThat(queue.complete(late).reply().getMessage())
-        .isEqualTo("invalid storage id; '" + late + "' does not exist");
     assertThat(queue.retry(TestQueue.retried(late)).reply().getMessage())
         .isEqualTo("invalid storage id; '" + late + "' does not exist");
+    assertThat(queue.complete(late).ok()).isTrue();
   }
 
   @Test

@@ -19,7 +19,7 @@ import java.util.Set;
 /// Executes a complete or extend with `follow`, whose items may have moved since they were leased.
 /// It finds them through the [Trail], and reads only their own rows. Owned by the partition loop;
 /// lives for one command.
-final class LateCommands {
+final class FollowCommands {
   private final TurnContext turn;
   private final PartitionMemory memory;
   private final LeaseCommands leases;
@@ -31,7 +31,7 @@ final class LateCommands {
   /// By the ids of the command, the rows of the followed items that are waiting or delayed.
   private final Map<ItemId, ItemHead> waiting = new HashMap<>();
 
-  LateCommands(TurnContext turn, LeaseCommands leases, RemovalCommands removals) {
+  FollowCommands(TurnContext turn, LeaseCommands leases, RemovalCommands removals) {
     this.turn = turn;
     this.memory = turn.memory();
     this.leases = leases;
@@ -46,7 +46,7 @@ final class LateCommands {
                 !waiting.containsKey(id) && !leases.mayComplete(leasedAgain.getOrDefault(id, id)))
             .toList();
     if (lost.isEmpty() || complete.partial()) {
-      leases.complete(new LeaseCommand.Complete(current(complete.ids()), true));
+      leases.completeLeased(current(complete.ids()), Map.of());
       waiting.values().stream().distinct().forEach(this::completeWaiting);
     } else {
       leases.endCancelled(current(lost));
