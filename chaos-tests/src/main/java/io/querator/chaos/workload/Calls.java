@@ -136,7 +136,7 @@ final class Calls {
     QueueNextRequest.Builder request =
         QueueNextRequest.newBuilder()
             .setQueueName(queue.name())
-            .setPartition(partition)
+            .setPartition(named(partition))
             .addAllIds(ids(completed))
             .setClientId(client + "/" + ++leases)
             .setBatchSize(batch)
@@ -157,7 +157,7 @@ final class Calls {
     QueueExtendRequest request =
         QueueExtendRequest.newBuilder()
             .setQueueName(queue.name())
-            .setPartition(partition)
+            .setPartition(named(partition))
             .addAllIds(ids(items))
             .setLeaseTimeout(GoDuration.format(lease))
             .setRequestTimeout(GoDuration.format(TIMEOUT))
@@ -187,7 +187,7 @@ final class Calls {
     QueueReleaseRequest request =
         QueueReleaseRequest.newBuilder()
             .setQueueName(queue.name())
-            .setPartition(partition)
+            .setPartition(named(partition))
             .addAllIds(ids(items))
             .setDelay(delay.isZero() ? "" : GoDuration.format(delay))
             .setRequestTimeout(GoDuration.format(TIMEOUT))
@@ -245,7 +245,7 @@ final class Calls {
     QueueCompleteRequest request =
         QueueCompleteRequest.newBuilder()
             .setQueueName(queue.name())
-            .setPartition(partition)
+            .setPartition(named(partition))
             .setRequestTimeout(GoDuration.format(TIMEOUT))
             .addAllIds(ids(items))
             .build();
@@ -265,7 +265,7 @@ final class Calls {
 
   void retry(Entry.Queue queue, int partition, List<QueueLeaseItem> items, Due due, boolean dead) {
     QueueRetryRequest.Builder request =
-        QueueRetryRequest.newBuilder().setQueueName(queue.name()).setPartition(partition);
+        QueueRetryRequest.newBuilder().setQueueName(queue.name()).setPartition(named(partition));
     for (QueueLeaseItem item : items) {
       QueueRetryItem.Builder one = QueueRetryItem.newBuilder().setId(item.getId()).setDead(dead);
       if (due.delay() != null) {
@@ -289,6 +289,11 @@ final class Calls {
                 dead,
                 ended.result(),
                 ended.text()));
+  }
+
+  /// Every second client leaves the partition out. Previous release: its nodes need it.
+  private int named(int partition) {
+    return client % 2 == 0 || run.mix().upgrade() ? partition : 0;
   }
 
   private static List<String> ids(List<QueueLeaseItem> items) {

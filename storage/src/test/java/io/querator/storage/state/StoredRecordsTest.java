@@ -153,6 +153,9 @@ final class StoredRecordsTest {
         .isEqualTo(new KeyEntry(HASH, KeyEntry.KEPT, REQUEST, 0, 0));
     assertThat(new ReleaseRecord(0x1_0000_0007L, 2, false).encode())
         .isEqualTo(new KeyEntry(release, KeyEntry.KEPT, release, 0x1_0000_0007L, 2));
+    KeyHash withNewId = new KeyHash(release.high(), release.low() | 0x8000_0000L);
+    assertThat(new ReleaseRecord(0x1_0000_0007L, 2, true).encode())
+        .isEqualTo(new KeyEntry(withNewId, KeyEntry.KEPT, withNewId, 0x1_0000_0007L, 2));
   }
 
   @Test
