@@ -998,6 +998,7 @@ export interface StorageItem {
   failed_job?: FailedJob;
   handler_job?: string;
   undone?: boolean;
+  lease_id?: string;
 }
 
 export interface Quota {

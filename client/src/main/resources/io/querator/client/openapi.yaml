@@ -196,6 +196,9 @@ paths:
       description: |
         The call is atomic. If one id is no longer leased, no item is completed unless `partial` is set. `lost` lists such ids.
 
+        The id of a lease that has run out still counts, unless the item has since ended, split or waited, its group or checkpoints
+        forbid it, or the partition has a new owner. A worker that holds the item by then loses its lease.
+
         `done` completes items with a result and with follow-ups. Follow-ups are validated like the items of queue.produce, need
         the permission `queue.produce` for their queues, and are added exactly once if this call completes their item.
       x-body-max-bytes: 5000000
@@ -353,7 +356,7 @@ paths:
       operationId: queueRelease
       summary: Returns leased items to the queue without counting an attempt.
       description: |
-        Without `delay`, the items keep their places in the queue. Ids that are no longer leased are returned in `lost`, and fail
+        Without `delay`, the items keep their places in the queue, and are leased again under new ids. Ids that are no longer leased are returned in `lost`, and fail
         the call only if `partial` is false.
       x-body-max-bytes: 256000
       x-body-max-text: 250.0KiB
@@ -4417,7 +4420,7 @@ components:
           x-protobuf-number: 3
           x-protobuf-type: string
         id:
-          description: Identifies the item in later requests. It changes when the item is retried or its lease expires.
+          description: Identifies this delivery of the item in later requests. Each delivery has its own id.
           type: string
           format: ksuid
           x-protobuf-name: id
@@ -4459,7 +4462,7 @@ components:
           x-protobuf-number: 101
           x-protobuf-type: string
         error:
-          description: The error that a consumer reported for the last failed attempt.
+          description: The last error that a consumer reported. If the item has died because its lease ran out, it begins with `the lease ran out`.
           type: string
           x-protobuf-name: error
           x-protobuf-number: 102
@@ -8891,7 +8894,7 @@ components:
           x-protobuf-number: 101
           x-protobuf-type: string
         error:
-          description: The error that a consumer reported for the last failed attempt.
+          description: The last error that a consumer reported. If the item has died because its lease ran out, it begins with `the lease ran out`.
           type: string
           x-protobuf-name: error
           x-protobuf-number: 102
@@ -9152,6 +9155,13 @@ components:
           x-protobuf-name: undone
           x-protobuf-number: 403
           x-protobuf-type: bool
+        lease_id:
+          description: The id under which the item is leased, if that differs from `id` because the item was released before. An import ignores it.
+          type: string
+          format: ksuid
+          x-protobuf-name: leaseId
+          x-protobuf-number: 870
+          x-protobuf-type: string
         json:
           description: Only in an import, the payload as a JSON value, as in queue.produce.
           x-protobuf-name: json
@@ -10974,7 +10984,7 @@ components:
           x-protobuf-number: 8
           x-protobuf-type: string
         releases:
-          description: The `releases` of the leased item. A released item can keep its id, so this distinguishes the lease from later ones.
+          description: The `releases` of the leased item. It distinguishes the lease from later ones while nodes of 0.8.0 are in the cluster.
           type: integer
           format: int32
           x-protobuf-name: releases
