@@ -115,7 +115,7 @@ queue:
   # The maximum number of partitions of all queues together. Range: 1 to 100,000.
   partitions-max: 20000
   # The maximum number of partitions of one queue. Range: 1 to 10,000.
-  partitions-per-queue-max: 1000
+  partitions-per-queue-max: 1024
   # The maximum number of items that are leased at the same time. Each takes about 100 bytes of memory.
   # Range: 1,000 to 10,000,000.
   leases-max: 1000000

@@ -1077,12 +1077,6 @@ calls:
       - 400 expire timeout is invalid; cannot be greater than '15' characters
       - '400 expire timeout is invalid; <go text> - expected format: 60m, 2h or 24h'
       - '400 lease timeout is invalid; <go text> - expected format: 8m, 15m or 1h'
-      - 400 namespace name is invalid; cannot be greater than '256' characters
-      - 400 namespace name is invalid; cannot be empty
-      - 400 namespace name is invalid; '<n>' cannot contain whitespace
-      - 400 namespace name is invalid; '<n>' cannot contain '~' character
-      - 400 namespace name is invalid; cannot contain a NUL character
-      - 400 namespace name is invalid; '<n>' cannot contain ':' character
       - 400 queue does not exist; no such queue named '<n>'
       - 400 dead queue is invalid; cannot be greater than '500' characters
       - 400 dead queue is invalid; '<d>' cannot contain whitespace
@@ -1125,8 +1119,8 @@ calls:
       - 400 max attempts is invalid; cannot be negative number
       - 400 partitions is invalid; cannot be less than 1
       - 400 partitions is invalid; cannot be greater than <n>
-      - 400 lease timeout is invalid; cannot be empty
-      - 400 expire timeout is invalid; cannot be empty
+      - 400 lease timeout is invalid; cannot be negative
+      - 400 expire timeout is invalid; cannot be negative
       - 400 lease timeout is too long; <l> cannot be greater than the expire timeout <e>
       - 400 paused is invalid; change it with queue.pause or queue.resume
       - 400 push is invalid; change it with push.put or push.delete
@@ -2263,7 +2257,9 @@ components:
       - 400 partitions is invalid; cannot be less than 1
       - 400 partitions is invalid; cannot be greater than <n>
       - 400 lease timeout is invalid; cannot be empty
+      - 400 lease timeout is invalid; cannot be negative
       - 400 expire timeout is invalid; cannot be empty
+      - 400 expire timeout is invalid; cannot be negative
       - 400 lease timeout is too long; <l> cannot be greater than the expire timeout <e>
       - 400 invalid queue; namespace '<n>' has too many queues
       - 400 invalid queue; there are too many queues

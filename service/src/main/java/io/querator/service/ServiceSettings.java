@@ -29,7 +29,7 @@ public record ServiceSettings(
     PartitionLimits partition) {
   public static final ServiceSettings DEFAULT =
       new ServiceSettings(
-          10_000, 20_000, 1_000, 1_000_000, null, 20_000, 16, PartitionLimits.DEFAULT);
+          10_000, 20_000, 1_024, 1_000_000, null, 20_000, 16, PartitionLimits.DEFAULT);
 
   public ServiceSettings {
     requireNonNull(partition, "partition");

@@ -223,8 +223,9 @@ public record QueueChecks(NodeService service) {
   }
 
   private static void checkPositive(String field, Duration timeout) {
-    if (timeout.isZero() || timeout.isNegative()) {
-      throw required(field + " is invalid; cannot be empty", field.replace(' ', '_'));
+    if (!timeout.isPositive()) {
+      String problem = timeout.isZero() ? "empty" : "negative";
+      throw required(field + " is invalid; cannot be " + problem, field.replace(' ', '_'));
     }
   }
 

@@ -21,7 +21,7 @@ record UpdateQueueHandler(QueueLookup queues, DefinitionChanges changes)
   @Override
   public Reply handle(QueueInfo info, RequestContext context) {
     String name = info.getQueueName();
-    QueueChecks.syntax(info);
+    QueueChecks.syntax(info.toBuilder().clearNamespace().build());
     QueueRecord queue = queues.existing(name, context.access()).record();
     QueueChecks.staysWhatItIs(info.getTopic(), queue);
     Function<QueueRecord, QueueInfo> request =

@@ -42,7 +42,7 @@ class RecordedSettingsTest {
       tls.client-authority Path -
       queue.queues-max int 10000
       queue.partitions-max int 20000
-      queue.partitions-per-queue-max int 1000
+      queue.partitions-per-queue-max int 1024
       queue.leases-max int 1000000
       queue.window-memory ByteSize -
       queue.waiters-per-queue-max int 20000

@@ -725,22 +725,22 @@ public record Contract(
             "{'requested_partitions':0}",
             "{'requested_partitions':-5}")
         .refuses(
-            "partitions is invalid; cannot be greater than 1000",
-            "{'requested_partitions':1001}",
+            "partitions is invalid; cannot be greater than 1024",
+            "{'requested_partitions':1025}",
             "{'requested_partitions':2147483647}")
         .refuses(
             "lease timeout is invalid; cannot be empty",
             "{'lease_timeout':null}",
             "{'lease_timeout':''}",
             "{'lease_timeout':'0'}",
-            "{'lease_timeout':'999ns'}",
-            "{'lease_timeout':'-1m'}")
+            "{'lease_timeout':'999ns'}")
+        .refuses("lease timeout is invalid; cannot be negative", "{'lease_timeout':'-1m'}", "{'lease_timeout':'-1ns'}")
         .refuses(
             "expire timeout is invalid; cannot be empty",
             "{'expire_timeout':null}",
             "{'expire_timeout':'0s'}",
-            "{'expire_timeout':'999ns'}",
-            "{'expire_timeout':'-1h'}")
+            "{'expire_timeout':'999ns'}")
+        .refuses("expire timeout is invalid; cannot be negative", "{'expire_timeout':'-1h'}")
         .refuses(
             "lease timeout is too long; 1h0m0.001s cannot be greater than the expire timeout 1h0m0s",
             "{'lease_timeout':'1h0m0.001s'}")
@@ -755,13 +755,13 @@ public record Contract(
         unknown ->
             unknown.refuses(
                 "queue does not exist; no such queue named 'missing'", "{'queue_name':'missing'}");
-    numbers(deadQueue(known.apply(namespaceSyntax(timeouts(named(rules)), "namespace")), queue));
+    numbers(deadQueue(known.apply(timeouts(named(rules))), queue));
     return rules
         .refuses("partitions is invalid; cannot be less than 1", "{'requested_partitions':-1}")
         .refuses(
-            "partitions is invalid; cannot be greater than 1000", "{'requested_partitions':1001}")
-        .refuses("lease timeout is invalid; cannot be empty", "{'lease_timeout':'-1m'}")
-        .refuses("expire timeout is invalid; cannot be empty", "{'expire_timeout':'-1h'}")
+            "partitions is invalid; cannot be greater than 1024", "{'requested_partitions':1025}")
+        .refuses("lease timeout is invalid; cannot be negative", "{'lease_timeout':'-1m'}")
+        .refuses("expire timeout is invalid; cannot be negative", "{'expire_timeout':'-1h'}")
         .refuses(
             "lease timeout is too long; 2h0m0s cannot be greater than the expire timeout 1h0m0s",
             "{'lease_timeout':'2h'}")

@@ -1,5 +1,6 @@
 package io.querator.node.contract.api;
 
+import io.querator.client.message.QueueLeaseResponse;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.protobuf.Message;
@@ -148,13 +149,18 @@ class LimitsIT {
 
   @Test
   @Tag("long")
-  void createsAThousandPartitions() {
-    TestQueue queue = server.queue(info -> info.setRequestedPartitions(1000));
+  void createsTheMostPartitions() {
+    TestQueue queue = server.queue(info -> info.setRequestedPartitions(1024));
 
-    assertThat(queue.info().getPartitionsList()).hasSize(1000);
-    assertThat(queue.stats().getPartitionsList()).hasSize(1000);
+    assertThat(queue.info().getPartitionsList()).hasSize(1024);
+    assertThat(queue.stats().getPartitionsList()).hasSize(1024);
     queue.produce("a");
     assertThat(TestQueue.payloads(queue.lease(1))).containsExactly("a");
+    queue.imported(1023, 1);
+    QueueLeaseResponse last = queue.lease(1);
+    assertThat(last.getPartition()).isEqualTo(1023);
+    queue.complete(last);
+    server.api().ok(Call.QUEUES_UPDATE, queue.info());
     queue.delete();
   }
 

@@ -180,6 +180,28 @@ class QueuesIT {
   }
 
   @Test
+  void anUpdateIgnoresReadOnlyFieldsAndZeros() {
+    TestQueue queue = server.queue(info -> info.setRequestedPartitions(2));
+    QueueInfo before = queue.info();
+
+    api.ok(Call.QUEUES_UPDATE, before);
+    api.ok(
+        Call.QUEUES_UPDATE,
+        before.toBuilder()
+            .setCreatedAt(Times.ZERO)
+            .setUpdatedAt(Times.ZERO)
+            .addPartitions(PartitionInfo.newBuilder().setPartition(9))
+            .setNamespace("not a name")
+            .setLeaseTimeout("")
+            .setExpireTimeout("0s")
+            .setRequestedPartitions(0));
+
+    QueueInfo after = queue.info();
+    assertThat(Times.instant(after.getUpdatedAt())).isAfter(Times.instant(before.getUpdatedAt()));
+    assertThat(after.toBuilder().setUpdatedAt(before.getUpdatedAt()).build()).isEqualTo(before);
+  }
+
+  @Test
   void validatesAnUpdateAgainstTheCurrentSettings() {
     TestQueue queue = server.queue(info -> info.setLeaseTimeout("1m").setExpireTimeout("1h"));
     QueueInfo.Builder update = QueueInfo.newBuilder().setQueueName(queue.name());
