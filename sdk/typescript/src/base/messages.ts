@@ -385,6 +385,8 @@ export interface QueuePartitionStats {
   average_age?: string;
   average_leased_age?: string;
   scheduled?: number;
+  un_leased?: number;
+  next_lifecycle_run?: string;
   retrying?: number;
   outgoing?: number;
   kept?: number;

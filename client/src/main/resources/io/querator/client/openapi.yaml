@@ -1936,12 +1936,6 @@ paths:
         - 400 expire timeout is invalid; cannot be greater than '15' characters
         - '400 expire timeout is invalid; <go text> - expected format: 60m, 2h or 24h'
         - '400 lease timeout is invalid; <go text> - expected format: 8m, 15m or 1h'
-        - 400 namespace name is invalid; cannot be greater than '256' characters
-        - 400 namespace name is invalid; cannot be empty
-        - 400 namespace name is invalid; '<n>' cannot contain whitespace
-        - 400 namespace name is invalid; '<n>' cannot contain '~' character
-        - 400 namespace name is invalid; cannot contain a NUL character
-        - 400 namespace name is invalid; '<n>' cannot contain ':' character
         - 400 queue does not exist; no such queue named '<n>'
         - 400 dead queue is invalid; cannot be greater than '500' characters
         - 400 dead queue is invalid; '<d>' cannot contain whitespace
@@ -1984,8 +1978,8 @@ paths:
         - 400 max attempts is invalid; cannot be negative number
         - 400 partitions is invalid; cannot be less than 1
         - 400 partitions is invalid; cannot be greater than <n>
-        - 400 lease timeout is invalid; cannot be empty
-        - 400 expire timeout is invalid; cannot be empty
+        - 400 lease timeout is invalid; cannot be negative
+        - 400 expire timeout is invalid; cannot be negative
         - 400 lease timeout is too long; <l> cannot be greater than the expire timeout <e>
         - 400 paused is invalid; change it with queue.pause or queue.resume
         - 400 push is invalid; change it with push.put or push.delete
@@ -3933,7 +3927,9 @@ components:
       - 400 partitions is invalid; cannot be less than 1
       - 400 partitions is invalid; cannot be greater than <n>
       - 400 lease timeout is invalid; cannot be empty
+      - 400 lease timeout is invalid; cannot be negative
       - 400 expire timeout is invalid; cannot be empty
+      - 400 expire timeout is invalid; cannot be negative
       - 400 lease timeout is too long; <l> cannot be greater than the expire timeout <e>
       - 400 invalid queue; namespace '<n>' has too many queues
       - 400 invalid queue; there are too many queues
@@ -5940,6 +5936,20 @@ components:
           x-protobuf-name: scheduled
           x-protobuf-number: 7
           x-protobuf-type: int32
+        un_leased:
+          description: The number of waiting items, which are neither leased nor scheduled.
+          type: integer
+          format: int32
+          x-protobuf-name: unLeased
+          x-protobuf-number: 8
+          x-protobuf-type: int32
+        next_lifecycle_run:
+          description: The time until the partition next looks for expired items and leases. It is positive, and at most the queue's `expire_timeout`. Absent while the partition is not ready.
+          type: string
+          format: go-duration
+          x-protobuf-name: nextLifecycleRun
+          x-protobuf-number: 9
+          x-protobuf-type: string
         outgoing:
           description: Follow-ups, parts, copies and reports that have not reached their queues yet. They are in no other count.
           type: integer

@@ -29,6 +29,8 @@ import org.jspecify.annotations.Nullable;
 /// @param clockOffset the database's clock, which these times use, minus this node's calendar time
 /// @param skippedRuns the runs of schedules that added nothing because of their overlap rule
 /// @param heldUntil when the hold that a worker has asked for ends, or 0 if there is none
+/// @param nextExpiryCheck when the partition next looks for expired items or leases, or
+///   [Long#MAX_VALUE] if it has nothing that can expire
 public record PartitionStats(
     Status status,
     long epoch,
@@ -57,7 +59,8 @@ public record PartitionStats(
     long dropped,
     ChainStats chains,
     long skippedRuns,
-    long heldUntil) {
+    long heldUntil,
+    long nextExpiryCheck) {
   public PartitionStats {
     requireNonNull(status, "status");
   }
@@ -100,7 +103,8 @@ public record PartitionStats(
         0,
         ChainStats.NONE,
         0,
-        0);
+        0,
+        Long.MAX_VALUE);
   }
 
   /// Returns the number of items that wait to be leased. Routing compares partitions by this

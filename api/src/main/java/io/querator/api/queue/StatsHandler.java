@@ -1,5 +1,6 @@
 package io.querator.api.queue;
 
+import java.util.Collections;
 import io.querator.api.CallHandler;
 import io.querator.api.QueueLookup;
 import io.querator.api.RequestContext;
@@ -54,9 +55,10 @@ public record StatsHandler(
       logical.setPaused(QueueInfos.paused(pause));
     }
     long now = clock.instant().toEpochMilli();
+    Duration expireTimeout = queue.view().settings().expireTimeout();
     queue.partitions().stream()
         .filter(slot -> !hereOnly || slot.isServedHere())
-        .forEach(slot -> logical.addPartitions(stats(slot, now)));
+        .forEach(slot -> logical.addPartitions(stats(slot, expireTimeout, now)));
     return QueueStatsResponse.newBuilder()
         .setQueueName(queue.name())
         .addLogicalQueues(logical)
@@ -78,13 +80,15 @@ public record StatsHandler(
     for (int i = 0; i < sum.getPartitionsCount(); i++) {
       QueuePartitionStats there = elsewhere.get(sum.getPartitions(i).getPartition());
       if (there != null) {
-        sum.setPartitions(i, there);
+        // Previous release: its nodes do not send `un_leased`.
+        int waiting = clamped(there.getTotal() - there.getTotalLeased());
+        sum.setPartitions(i, there.toBuilder().setUnLeased(waiting));
       }
     }
     return own.toBuilder().setLogicalQueues(0, sum).build();
   }
 
-  private static QueuePartitionStats stats(PartitionSlot slot, long now) {
+  private static QueuePartitionStats stats(PartitionSlot slot, Duration expireTimeout, long now) {
     QueuePartitionStats.Builder answer =
         QueuePartitionStats.newBuilder().setPartition(slot.index());
     PartitionStats stats = slot.stats();
@@ -101,6 +105,8 @@ public record StatsHandler(
         .setTotal(clamped(stats.total()))
         .setTotalLeased(stats.leased())
         .setScheduled(clamped(stats.scheduled()))
+        .setUnLeased(clamped(stats.total() - stats.leased()))
+        .setNextLifecycleRun(untilExpiryCheck(stats, expireTimeout, now))
         .setRetrying(clamped(stats.retrying().total()))
         .setWaitingForParts(clamped(suspended.parts()))
         .setWaitingForSignal(clamped(suspended.signal()))
@@ -131,6 +137,13 @@ public record StatsHandler(
     }
     long deadline = stats.baseMillis() + Math.floorDiv(stats.deadlineSumMillis(), stats.leased());
     return format(deadline - now);
+  }
+
+  /// An item that is produced now needs a check after `expireTimeout`, so that is the upper limit.
+  private static String untilExpiryCheck(PartitionStats stats, Duration expireTimeout, long now) {
+    long millis = stats.nextExpiryCheck() / 1_000 - stats.clockOffset() / 1_000 - now;
+    return GoDuration.format(
+        Collections.min(List.of(Duration.ofMillis(Math.max(1, millis)), expireTimeout)));
   }
 
   private static String format(long millis) {

@@ -52,7 +52,7 @@ record Inventory(QueratorClient client) {
     return items(queue, partition, QueratorClient::listItems);
   }
 
-  /// The ages are left out, because they change all the time.
+  /// The durations are left out, because they change all the time.
   private List<Counted> counters(List<Entry.Queue> queues) {
     List<Counted> all = new ArrayList<>();
     for (Entry.Queue queue : queues) {
@@ -61,7 +61,7 @@ record Inventory(QueratorClient client) {
           .getLogicalQueues(0)
           .getPartitionsList()
           .stream()
-          .map(one -> one.toBuilder().clearAverageAge().clearAverageLeasedAge().build())
+          .map(one -> one.toBuilder().clearAverageAge().clearAverageLeasedAge().clearNextLifecycleRun().build())
           .forEach(one -> all.add(new Counted(queue, one)));
     }
     return all;

@@ -301,7 +301,8 @@ class NodeMetricsTest {
             counted + 7,
             ChainStats.NONE,
             0,
-            0),
+            0,
+ Long.MAX_VALUE),
         mailbox,
         PendingWork.NONE);
   }

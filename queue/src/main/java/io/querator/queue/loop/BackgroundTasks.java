@@ -171,6 +171,11 @@ final class BackgroundTasks {
     return next;
   }
 
+  /// Returns when the rows beyond the windows are next scanned for expiry, or [Long#MAX_VALUE].
+  long nextExpiryScan(PartitionMemory memory) {
+    return wanted(Work.SCAN_EXPIRED, memory) ? notBefore(Work.SCAN_EXPIRED, memory) : Long.MAX_VALUE;
+  }
+
   private long notBefore(Work work, PartitionMemory memory) {
     long time = notBefore.getOrDefault(work, Long.MIN_VALUE);
     if (work == Work.RETRY_CANCELLATIONS) {

@@ -56,6 +56,13 @@ public final class PartitionMaintenance {
     return background.nextBegin(memory, settings);
   }
 
+  /// Returns when the partition next looks for expired items or leases, or [Long#MAX_VALUE].
+  long nextExpiryCheck(PartitionMemory memory) {
+    long cached = Math.min(memory.backlogs.expiresNotBefore(), memory.leases.firstExpiry());
+    long subqueues = memory.hasFlow() ? memory.flow().expiry.nextStep() : Long.MAX_VALUE;
+    return Math.min(cached, Math.min(subqueues, background.nextExpiryScan(memory)));
+  }
+
   /// Starts the background tasks that are due. Called after each turn.
   void begin(PartitionMemory memory, QueueSettings settings, long now) {
     background.begin(memory, settings, now);

@@ -102,7 +102,8 @@ final class StatsPublisher {
   /// @param memory null if the memory is not loaded, in which case only the status is published
   /// @param paused whether leasing is paused. No ready items are reported then, so that lease
   ///   requests do not wake this partition
-  void publish(Status status, @Nullable PartitionMemory memory, ItemTotals totals, boolean paused) {
+  /// @param nextExpiryCheck see [PartitionStats]
+  void publish(Status status, @Nullable PartitionMemory memory, ItemTotals totals, boolean paused, long nextExpiryCheck) {
     delayed = memory == null ? null : memory.delayed;
     if (!usesBatches
         && memory != null
@@ -126,7 +127,7 @@ final class StatsPublisher {
       hasSchedules = !memory.cron.isEmpty();
     }
     PartitionStats latest =
-        memory == null ? PartitionStats.of(status) : stats(status, memory, totals, paused);
+        memory == null ? PartitionStats.of(status) : stats(status, memory, totals, paused, nextExpiryCheck);
     if (status != Status.CLOSED) {
       statsWhileOpen = latest;
     }
@@ -146,7 +147,7 @@ final class StatsPublisher {
   }
 
   private static PartitionStats stats(
-      Status status, PartitionMemory memory, ItemTotals totals, boolean paused) {
+      Status status, PartitionMemory memory, ItemTotals totals, boolean paused, long nextExpiryCheck) {
     ItemCounts counts = memory.counts;
     LeaseOffer offer = LeaseOffer.of(memory);
     return new PartitionStats(
@@ -177,7 +178,8 @@ final class StatsPublisher {
         totals.dropped,
         memory.chains.stats(totals),
         totals.skippedRuns,
-        memory.heldUntil());
+        memory.heldUntil(),
+ nextExpiryCheck);
   }
 
   private static RetryCounts retrying(PartitionMemory memory) {

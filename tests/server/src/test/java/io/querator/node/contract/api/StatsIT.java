@@ -42,7 +42,7 @@ class StatsIT {
     assertThat(stats.getPartitionsList()).containsExactly(empty(0), empty(1), empty(2));
     assertThat(api.json(Call.QUEUE_STATS.path(), "{'queue_name':'" + queue.name() + "'}").text())
         .isEqualTo(
-            "{\"queue_name\":\"%s\",\"logicalQueues\":[{\"partitions\":[{\"average_age\":\"0s\",\"average_leased_age\":\"0s\"},{\"partition\":1,\"average_age\":\"0s\",\"average_leased_age\":\"0s\"},{\"partition\":2,\"average_age\":\"0s\",\"average_leased_age\":\"0s\"}]}]}"
+            "{\"queue_name\":\"%s\",\"logicalQueues\":[{\"partitions\":[{\"average_age\":\"0s\",\"average_leased_age\":\"0s\",\"next_lifecycle_run\":\"24h0m0s\"},{\"partition\":1,\"average_age\":\"0s\",\"average_leased_age\":\"0s\",\"next_lifecycle_run\":\"24h0m0s\"},{\"partition\":2,\"average_age\":\"0s\",\"average_leased_age\":\"0s\",\"next_lifecycle_run\":\"24h0m0s\"}]}]}"
                 .formatted(queue.name()));
   }
 
@@ -51,6 +51,7 @@ class StatsIT {
         .setPartition(partition)
         .setAverageAge("0s")
         .setAverageLeasedAge("0s")
+.setNextLifecycleRun("24h0m0s")
         .build();
   }
 
@@ -90,8 +91,22 @@ class StatsIT {
                 stats.getFailures()))
         .as("total, leased, scheduled, failures")
         .containsExactly(total, leased, scheduled, 0);
+    assertThat(stats.getUnLeased()).isEqualTo(total - leased);
     assertThat(queue.items()).hasSize(total);
     assertThat(queue.scheduled()).hasSize(scheduled);
+  }
+
+  @Test
+  void reportsWhenItNextLooksForExpiredItemsAndLeases() {
+    TestQueue queue = server.queue(info -> info.setLeaseTimeout("10m").setExpireTimeout("1h"));
+    queue.produce("a");
+    queue.update(info -> info.setExpireTimeout("5h"));
+
+    assertThat(GoDuration.parse(queue.stats(0).getNextLifecycleRun()))
+        .isBetween(Duration.ofMinutes(55), Duration.ofMinutes(61));
+    queue.lease(1);
+    assertThat(GoDuration.parse(queue.stats(0).getNextLifecycleRun()))
+        .isBetween(Duration.ofMinutes(5), Duration.ofMinutes(11));
   }
 
   @Test
