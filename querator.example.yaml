@@ -182,7 +182,7 @@ storages:
     # Set either this or `password`.
     password-file:
     # This storage's share of new partitions, relative to the other storages. With 0, it gets no new partitions.
-    # Range: 0 to 1,000.
+    # An affinity that was saved with `querator storages affinity` overrides it. Range: 0 to 1,000.
     affinity: 1
     # The schema for all tables, which is created if it does not exist. On MySQL and MariaDB, this is the database name
     # if the URL has none. MongoDB does not use it. 1 to 40 lower-case letters, digits and underscores.

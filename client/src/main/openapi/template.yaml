@@ -1125,6 +1125,7 @@ calls:
       - 400 paused is invalid; change it with queue.pause or queue.resume
       - 400 push is invalid; change it with push.put or push.delete
       - 400 partitions is invalid; there are too many partitions
+      - 400 partitions is invalid; every storage has the affinity 0, raise one with storage/backends.update
       - 453 service is shutting down
       - 454 internal error, try your request again
       - 454 partition not available; partition '<p>' is failing, retry again
@@ -1461,7 +1462,7 @@ calls:
   /v1/storages.drain:
     tag: storage
     summary: Starts moving all partitions out of a storage. They are spread over the other storages by affinity.
-    description: New partitions can still be created in this storage, so first set its affinity to 0 in the configuration.
+    description: New partitions can still be created in this storage, so first set its affinity to 0 with `storage/backends.update`.
     requests:
       a-storage: {"storage":"old"}
     errors:
@@ -1469,6 +1470,48 @@ calls:
       - 400 storage is invalid; storage cannot be empty
       - 400 storage is invalid; no other storage takes new partitions
       - 400 storage does not exist; no such storage named '<s>'
+      - 454 internal error, try your request again
+  /v1/queues.rebalance:
+    tag: storage
+    summary: Starts moving partitions of all queues, so that each storage has the share that its affinity gives it.
+    description: |
+      The call returns once the moves are recorded. They work like those of `partitions.move`, and continue after a failover.
+      `storage/backends.list` shows the moves beforehand, and their progress. If the call fails, repeat it.
+    requests:
+      all: {}
+    result: How many moves the call has started.
+    responses:
+      two-moves: {"queues_changed":1,"partitions_created":2,"partitions_draining":2}
+    errors:
+      - $ref: '#/components/x-messages/transport'
+      - 400 rebalance is refused; no storage backend can take partitions, raise an affinity with storage/backends.update
+      - 454 internal error, try your request again
+  /v1/storage/backends.list:
+    tag: storage
+    summary: Lists the storages with their affinities, their partitions, and the moves that a rebalance would start.
+    description: The counts come from the memory of the partitions' owners, so the call does not wait for a database.
+    requests:
+      all: {}
+    result: The storages.
+    responses:
+      one: {"backends":[{"backend":"old","affinity":1,"configured":true,"partitions":[{"queue_name":"email-queue","partition":0,"state":"available","unleased":3,"leased":1,"scheduled":0,"failures":0}],"pending":{}}]}
+    errors:
+      - $ref: '#/components/x-messages/transport'
+      - 454 internal error, try your request again
+  /v1/storage/backends.update:
+    tag: storage
+    summary: Saves a storage's affinity for all nodes.
+    description: |
+      The saved affinity overrides the setting, also after a restart. It applies to new partitions, `storages.drain` and
+      `queues.rebalance`. The call itself moves nothing.
+    requests:
+      double: {"backend":"new","affinity":2}
+    errors:
+      - $ref: '#/components/x-messages/transport'
+      - 400 backend is invalid; cannot be empty
+      - 400 backend is invalid; '<b>' is not a known storage backend
+      - 400 affinity is invalid; affinity cannot be negative, got <a>
+      - 400 affinity is invalid; affinity must be a number from 0 to 1000, got <a>
       - 454 internal error, try your request again
   /v1/outboxes.list:
     tag: node
@@ -2264,6 +2307,7 @@ components:
       - 400 invalid queue; namespace '<n>' has too many queues
       - 400 invalid queue; there are too many queues
       - 400 partitions is invalid; there are too many partitions
+      - 400 partitions is invalid; every storage has the affinity 0, raise one with storage/backends.update
       - 453 service is shutting down
       - 454 internal error, try your request again
     queueName:

@@ -359,6 +359,53 @@ export interface StoragesDrainRequest {
   storage?: string;
 }
 
+export type QueuesRebalanceRequest = Record<string, never>;
+
+export interface QueuesRebalanceResponse {
+  queues_changed?: number;
+  partitions_created?: number;
+  partitions_draining?: number;
+}
+
+export type StorageBackendsListRequest = Record<string, never>;
+
+export interface StorageBackendsListResponse {
+  backends?: StorageBackend[];
+}
+
+export interface StorageBackend {
+  backend?: string;
+  affinity?: number;
+  configured?: boolean;
+  partitions?: BackendPartition[];
+  pending?: BackendPending;
+}
+
+export interface BackendPartition {
+  queue_name?: string;
+  partition?: number;
+  state?: string;
+  unleased?: number;
+  leased?: number;
+  scheduled?: number;
+  failures?: number;
+}
+
+export interface BackendPending {
+  create?: BackendPendingQueue[];
+  drain?: BackendPendingQueue[];
+}
+
+export interface BackendPendingQueue {
+  queue_name?: string;
+  partitions?: number[];
+}
+
+export interface StorageBackendsUpdateRequest {
+  backend?: string;
+  affinity?: number;
+}
+
 export interface QueueStatsRequest {
   queue_name?: string;
 }
@@ -644,6 +691,8 @@ export interface QueueInfo {
   requested_partitions?: number;
   partitions?: PartitionInfo[];
   namespace?: string;
+  pending?: QueuePending;
+  rebalance_refused?: string;
   retry_delay?: string;
   retry_delay_max?: string;
   retry_factor?: number;
@@ -708,6 +757,13 @@ export interface QueuePaused {
 
 export interface PartitionInfo {
   partition?: number;
+  storage_name?: string;
+  state?: string;
+}
+
+export interface QueuePending {
+  create?: PartitionInfo[];
+  drain?: PartitionInfo[];
 }
 
 export interface QueuesListRequest {

@@ -1,5 +1,6 @@
 package io.querator.access;
 
+import io.querator.access.AccessRecord.Affinity;
 import io.querator.access.AccessRecord.ApiKey;
 import io.querator.access.AccessRecord.Binding;
 import io.querator.access.AccessRecord.FirstStart;
@@ -34,6 +35,8 @@ public final class AccessBook {
 
   private final NavigableMap<String, FirstStart> starts = new ConcurrentSkipListMap<>();
 
+  private final ConcurrentMap<String, Double> affinities = new ConcurrentHashMap<>();
+
   private final ConcurrentMap<String, ApiKey> keysByHash = new ConcurrentHashMap<>();
 
   private final ConcurrentMap<String, ApiKey> keysByLocator = new ConcurrentHashMap<>();
@@ -54,6 +57,11 @@ public final class AccessBook {
   /// Returns the record of the first start with authentication enabled, or null if there was none.
   public @Nullable FirstStart firstStart() {
     return starts.get(FirstStart.ID);
+  }
+
+  /// Returns the saved affinities by storage name.
+  public Map<String, Double> affinities() {
+    return Map.copyOf(affinities);
   }
 
   // Namespaces
@@ -194,6 +202,7 @@ public final class AccessBook {
         bindingsByUser.put(place(binding), binding);
       }
       case FirstStart start -> starts.put(start.id(), start);
+      case Affinity saved -> affinities.put(saved.id(), saved.affinity());
     }
   }
 
@@ -226,6 +235,7 @@ public final class AccessBook {
         }
       }
       case START -> starts.remove(id);
+      case AFFINITY -> affinities.remove(id);
     }
   }
 
@@ -238,6 +248,7 @@ public final class AccessBook {
       case ROLE -> roles.keySet();
       case BINDING -> bindings.keySet();
       case START -> starts.keySet();
+      case AFFINITY -> affinities.keySet();
     };
   }
 

@@ -2,6 +2,7 @@ package io.querator.access;
 
 import static java.util.Objects.requireNonNull;
 
+import io.querator.access.AccessRecord.Affinity;
 import io.querator.access.AccessRecord.FirstStart;
 import io.querator.access.AccessWriter.Written;
 import io.querator.access.Asking.Who;
@@ -320,6 +321,13 @@ public final class AccessData implements AutoCloseable {
   /// @throws StorageException.Unavailable if the database is unavailable
   public FirstStart begin(String node, @Nullable String key) {
     return change(Who.NODE, asking -> KeyCalls.first(node, key, asking));
+  }
+
+  /// Saves a storage's affinity. The caller must have checked the permission.
+  ///
+  /// @throws StorageException.Unavailable if the database is unavailable. The outcome is unknown
+  public void saveAffinity(String storage, double affinity) {
+    var _ = change(Who.NODE, _ -> Decision.done(Edit.put(new Affinity(storage, affinity))));
   }
 
   /// Generates a key for [#begin], without storing it.

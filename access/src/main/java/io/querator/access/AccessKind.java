@@ -9,6 +9,7 @@ import com.fasterxml.jackson.databind.deser.std.FromStringDeserializer;
 import com.fasterxml.jackson.databind.json.JsonMapper;
 import com.fasterxml.jackson.databind.module.SimpleModule;
 import com.fasterxml.jackson.databind.ser.std.ToStringSerializer;
+import io.querator.access.AccessRecord.Affinity;
 import io.querator.access.AccessRecord.ApiKey;
 import io.querator.access.AccessRecord.Binding;
 import io.querator.access.AccessRecord.FirstStart;
@@ -30,7 +31,8 @@ enum AccessKind {
   KEY("key", ApiKey.class),
   ROLE("role", Role.class),
   BINDING("binding", Binding.class),
-  START("start", FirstStart.class);
+  START("start", FirstStart.class),
+  AFFINITY("affinity", Affinity.class);
 
   private static final ObjectMapper JSON =
       JsonMapper.builder()
@@ -84,6 +86,7 @@ enum AccessKind {
       case Role _ -> ROLE;
       case Binding _ -> BINDING;
       case FirstStart _ -> START;
+      case Affinity _ -> AFFINITY;
     };
   }
 
@@ -130,6 +133,7 @@ enum AccessKind {
       case Role one -> Stream.of(one.namespace(), one.name(), one.permissions(), one.createdAt());
       case Binding one -> Stream.of(one.namespace(), one.userId(), one.roleId(), one.createdAt());
       case FirstStart one -> Stream.of(one.node(), one.createdAt());
+      case Affinity _ -> Stream.of();
     };
   }
 }

@@ -1,5 +1,6 @@
 package io.querator.access;
 
+import com.fasterxml.jackson.annotation.JsonProperty;
 import io.querator.client.Limits;
 import io.querator.storage.catalog.NamePattern;
 import java.time.Instant;
@@ -83,6 +84,19 @@ public sealed interface AccessRecord {
   /// @param node the node that started first
   record FirstStart(String id, String node, Instant createdAt) implements AccessRecord {
     static final String ID = "keys";
+  }
+
+  /// A storage's affinity that overrides its setting. It is stored with the access data because all
+  /// nodes follow that log. A release that does not know this kind of record ignores it.
+  ///
+  /// @param id the storage's name
+  record Affinity(String id, @JsonProperty(required = true) double affinity)
+      implements AccessRecord {
+    public Affinity {
+      if (!(affinity >= 0 && affinity <= Limits.AFFINITY_MAX)) {
+        throw new IllegalArgumentException("affinity of storage " + id + ": " + affinity);
+      }
+    }
   }
 
   /// Gives a user the permissions of a role, in a namespace.

@@ -14,6 +14,7 @@ public record DamagedRecord(long revision, String kind, String id) {
           case USER -> "The user is not listed.";
           case NAMESPACE -> "The namespace is not listed, and its quotas do not apply.";
           case START -> "Nothing else is affected.";
+          case AFFINITY -> "The storage has the affinity from its settings.";
         };
     return "The row with revision %d in table access has a damaged record (%s '%s'). %s"
         .formatted(revision, kind, id, effect);

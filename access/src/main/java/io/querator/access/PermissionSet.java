@@ -55,9 +55,10 @@ public final class PermissionSet {
     return new PermissionSet(some.stream().map(Permission::text).toList(), some, false);
   }
 
+  /// Returns the permissions on single queues. A rebalance moves the queues of all namespaces.
   private static Set<Permission> ofQueues() {
     return Stream.of(Permission.values())
-        .filter(one -> one.text().startsWith("queue."))
+        .filter(one -> one.text().startsWith("queue.") && one != Permission.QUEUE_REBALANCE)
         .collect(Collectors.toSet());
   }
 

@@ -48,6 +48,7 @@ final class StandardRoles {
   private static PermissionSet of(String... beginnings) {
     List<String> texts =
         Stream.of(Permission.values())
+            .filter(permission -> permission != Permission.QUEUE_REBALANCE)
             .map(Permission::text)
             .filter(text -> Stream.of(beginnings).anyMatch(text::startsWith))
             .toList();

@@ -47,6 +47,21 @@ final class DamagedRecordsTest {
   }
 
   @ParameterizedTest
+  @ValueSource(strings = {"{\"id\":\"s\"}", "{\"id\":\"s\",\"affinity\":-1}"})
+  void dropsADamagedAffinity(String json) {
+    history.read(
+        List.of(
+            new AccessChange(
+                1, "affinity", "s", "{\"id\":\"s\",\"affinity\":2.5}", Instant.EPOCH)));
+    assertThat(history.book().affinities()).containsEntry("s", 2.5);
+
+    history.read(List.of(new AccessChange(2, "affinity", "s", json, Instant.EPOCH)));
+
+    assertThat(history.book().affinities()).isEmpty();
+    assertThat(history.damaged()).containsExactly(new DamagedRecord(2, "affinity", "s"));
+  }
+
+  @ParameterizedTest
   @ValueSource(booleans = {true, false})
   void noticesThatARecordWasRepairedOrDiscarded(boolean repaired) {
     history.read(List.of(role(1, "{")));

@@ -2,7 +2,6 @@ package io.querator.api;
 
 import com.google.protobuf.Message;
 import io.querator.client.Call;
-import io.querator.client.RefusalCode;
 import io.querator.client.ReplyCode;
 import io.querator.client.message.QueueRetryRequest;
 import io.querator.client.release.AddedFields;
@@ -124,8 +123,7 @@ public final class Api {
                 ? retry.toBuilder().clearRequestTimeout().build()
                 : request);
     if (added.isPresent()) {
-      throw Refusals.invalid(
-          RefusalCode.TOO_OLD, added.get() + " cannot be used; a node of the cluster is too old");
+      throw Refusals.tooOld(added.get());
     }
   }
 

@@ -188,6 +188,11 @@ public final class Refusals {
     return new ReplyException(ReplyCode.REQUEST_FAILED, why, message);
   }
 
+  /// Returns the error for a call or a field that a node of the cluster does not know.
+  public static ReplyException tooOld(String name) {
+    return invalid(RefusalCode.TOO_OLD, name + " cannot be used; a node of the cluster is too old");
+  }
+
   public static ReplyException noSuchMethod(String path) {
     return new ReplyException(ReplyCode.NOT_IMPLEMENTED, "no such method; " + path);
   }
@@ -258,6 +263,9 @@ public final class Refusals {
       case TOO_MANY_QUEUES -> throw invalid("invalid queue; there are too many queues");
       case TOO_MANY_PARTITIONS ->
           throw invalid("partitions is invalid; there are too many partitions");
+      case NO_STORAGE ->
+          throw invalid(
+              "partitions is invalid; every storage has the affinity 0, raise one with storage/backends.update");
       case NOT_EMPTY ->
           throw invalidField(
               "queue cannot be deleted; '" + name + "' is not empty, use force",

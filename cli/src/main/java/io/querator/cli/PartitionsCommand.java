@@ -9,6 +9,8 @@ import io.querator.cli.text.UsageException;
 import io.querator.client.message.PartitionPlace;
 import io.querator.client.message.PartitionsListRequest;
 import io.querator.client.message.PartitionsMoveRequest;
+import io.querator.client.message.QueuesRebalanceRequest;
+import io.querator.client.message.QueuesRebalanceResponse;
 import io.querator.client.message.StoragesDrainRequest;
 import java.util.List;
 import picocli.CommandLine.Command;
@@ -22,7 +24,8 @@ import picocli.CommandLine.Parameters;
     customSynopsis = {
       "querator partitions list QUEUE",
       "       querator partitions move QUEUE PARTITION STORAGE",
-      "       querator partitions drain STORAGE"
+      "       querator partitions drain STORAGE",
+      "       querator partitions rebalance"
     })
 final class PartitionsCommand extends OperatorCommand {
   private static final List<Column<PartitionPlace>> COLUMNS =
@@ -38,7 +41,7 @@ final class PartitionsCommand extends OperatorCommand {
 
   @Override
   public Integer call() {
-    throw new UsageException("say list, move or drain; see querator partitions --help");
+    throw new UsageException("say list, move, drain or rebalance; see querator partitions --help");
   }
 
   @Command(
@@ -82,5 +85,19 @@ final class PartitionsCommand extends OperatorCommand {
         .done(
             "all partitions move off " + storage + "; see querator partitions list",
             Json.of(request));
+  }
+
+  @Command(
+      description = "move partitions of all queues, so that they follow the storages' affinities")
+  void rebalance() {
+    QueuesRebalanceResponse started =
+        client().rebalanceQueues(QueuesRebalanceRequest.getDefaultInstance());
+    int moves = started.getPartitionsCreated();
+    output()
+        .done(
+            moves == 0
+                ? "no partition has to move"
+                : "moves started: " + moves + "; see querator storages list",
+            Json.of(started));
   }
 }

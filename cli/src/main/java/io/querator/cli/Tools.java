@@ -111,6 +111,7 @@ public final class Tools {
     commands.put("api", () -> new ApiCommand(shell));
     commands.put("completion", () -> new CompletionCommand(shell, this::completeParser));
     commands.put("partitions", () -> new PartitionsCommand(shell));
+    commands.put("storages", () -> new StoragesCommand(shell));
     commands.put("cluster", () -> new ClusterCommand(shell));
     commands.put("demo", () -> new DemoCommand(shell));
     commands.put("certs", () -> new CertsCommand(shell));

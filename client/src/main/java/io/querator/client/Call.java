@@ -72,6 +72,8 @@ import io.querator.client.message.QueuesPlanRequest;
 import io.querator.client.message.QueuesPlanResponse;
 import io.querator.client.message.QueuesPutRequest;
 import io.querator.client.message.QueuesPutResponse;
+import io.querator.client.message.QueuesRebalanceRequest;
+import io.querator.client.message.QueuesRebalanceResponse;
 import io.querator.client.message.RedrivesListRequest;
 import io.querator.client.message.RedrivesListResponse;
 import io.querator.client.message.RedrivesStopRequest;
@@ -92,6 +94,9 @@ import io.querator.client.message.ScheduleRequest;
 import io.querator.client.message.SchedulesListRequest;
 import io.querator.client.message.SchedulesListResponse;
 import io.querator.client.message.SchedulesRunResponse;
+import io.querator.client.message.StorageBackendsListRequest;
+import io.querator.client.message.StorageBackendsListResponse;
+import io.querator.client.message.StorageBackendsUpdateRequest;
 import io.querator.client.message.StorageItemsDeleteRequest;
 import io.querator.client.message.StorageItemsFindRequest;
 import io.querator.client.message.StorageItemsImportRequest;
@@ -528,6 +533,27 @@ public record Call<Q extends Message, A extends Message>(
           Permission.CLUSTER_UPDATE,
           StoragesDrainRequest.getDefaultInstance());
 
+  public static final Call<QueuesRebalanceRequest, QueuesRebalanceResponse> QUEUES_REBALANCE =
+      harmless(
+          "/v1/queues.rebalance",
+          Permission.QUEUE_REBALANCE,
+          QueuesRebalanceRequest.getDefaultInstance(),
+          QueuesRebalanceResponse.getDefaultInstance());
+
+  public static final Call<StorageBackendsListRequest, StorageBackendsListResponse>
+      STORAGE_BACKENDS_LIST =
+          harmless(
+              "/v1/storage/backends.list",
+              Permission.BACKEND_LIST,
+              StorageBackendsListRequest.getDefaultInstance(),
+              StorageBackendsListResponse.getDefaultInstance());
+
+  public static final Call<StorageBackendsUpdateRequest, Reply> STORAGE_BACKENDS_UPDATE =
+      command(
+          "/v1/storage/backends.update",
+          Permission.BACKEND_UPDATE,
+          StorageBackendsUpdateRequest.getDefaultInstance());
+
   public static final Call<OutboxesListRequest, OutboxesListResponse> OUTBOXES_LIST =
       harmless(
           "/v1/outboxes.list",
@@ -726,6 +752,9 @@ public record Call<Q extends Message, A extends Message>(
           PARTITIONS_MOVE,
           PARTITIONS_LIST,
           STORAGES_DRAIN,
+          QUEUES_REBALANCE,
+          STORAGE_BACKENDS_LIST,
+          STORAGE_BACKENDS_UPDATE,
           OUTBOXES_LIST,
           NAMESPACES_CREATE,
           NAMESPACES_UPDATE,

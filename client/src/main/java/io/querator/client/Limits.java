@@ -26,6 +26,9 @@ public final class Limits {
 
   public static final int PARTITIONS_MIN = 1;
 
+  /// The highest affinity of a storage.
+  public static final int AFFINITY_MAX = 1_000;
+
   public static final int PRODUCE_ITEMS_MAX = 1000;
   public static final int LEASE_ITEMS_MAX = 1000;
 

@@ -44,7 +44,11 @@ public enum Permission {
   QUEUE_CANCEL("queue.cancel"),
   QUEUE_SIGNAL("queue.signal"),
   /// [#QUEUE_STATS] includes this permission.
-  QUEUE_BACKLOG("queue.backlog");
+  QUEUE_BACKLOG("queue.backlog"),
+  /// This concerns the whole cluster, so the wildcard `queue.*` does not include it.
+  QUEUE_REBALANCE("queue.rebalance"),
+  BACKEND_LIST("backend.list"),
+  BACKEND_UPDATE("backend.update");
 
   private static final Map<String, Permission> BY_TEXT =
       Arrays.stream(values())

@@ -74,6 +74,8 @@ import io.querator.client.message.QueuesPlanRequest;
 import io.querator.client.message.QueuesPlanResponse;
 import io.querator.client.message.QueuesPutRequest;
 import io.querator.client.message.QueuesPutResponse;
+import io.querator.client.message.QueuesRebalanceRequest;
+import io.querator.client.message.QueuesRebalanceResponse;
 import io.querator.client.message.RedrivesListRequest;
 import io.querator.client.message.RedrivesListResponse;
 import io.querator.client.message.RedrivesStopRequest;
@@ -94,6 +96,9 @@ import io.querator.client.message.ScheduleRequest;
 import io.querator.client.message.SchedulesListRequest;
 import io.querator.client.message.SchedulesListResponse;
 import io.querator.client.message.SchedulesRunResponse;
+import io.querator.client.message.StorageBackendsListRequest;
+import io.querator.client.message.StorageBackendsListResponse;
+import io.querator.client.message.StorageBackendsUpdateRequest;
 import io.querator.client.message.StorageItemsDeleteRequest;
 import io.querator.client.message.StorageItemsFindRequest;
 import io.querator.client.message.StorageItemsImportRequest;
@@ -609,6 +614,22 @@ public final class QueratorClient implements AutoCloseable {
   /// Requests that all partitions move off a storage, and returns once the request is recorded.
   public void drainStorage(StoragesDrainRequest request) {
     call(Call.STORAGES_DRAIN, request);
+  }
+
+  /// Requests the moves that make the partitions of all queues follow the storages' affinities, and
+  /// returns once they are recorded.
+  public QueuesRebalanceResponse rebalanceQueues(QueuesRebalanceRequest request) {
+    return call(Call.QUEUES_REBALANCE, request);
+  }
+
+  /// Lists the storages with their affinities and partitions.
+  public StorageBackendsListResponse storageBackends(StorageBackendsListRequest request) {
+    return call(Call.STORAGE_BACKENDS_LIST, request);
+  }
+
+  /// Saves a storage's affinity, which overrides the setting on all nodes. No partition moves.
+  public void updateStorageBackend(StorageBackendsUpdateRequest request) {
+    call(Call.STORAGE_BACKENDS_UPDATE, request);
   }
 
   public void createNamespace(NamespaceInfo request) {

@@ -1984,6 +1984,7 @@ paths:
         - 400 paused is invalid; change it with queue.pause or queue.resume
         - 400 push is invalid; change it with push.put or push.delete
         - 400 partitions is invalid; there are too many partitions
+        - 400 partitions is invalid; every storage has the affinity 0, raise one with storage/backends.update
         - 453 service is shutting down
         - 454 internal error, try your request again
         - 454 partition not available; partition '<p>' is failing, retry again
@@ -2663,7 +2664,7 @@ paths:
       tags: [storage]
       operationId: storagesDrain
       summary: Starts moving all partitions out of a storage. They are spread over the other storages by affinity.
-      description: New partitions can still be created in this storage, so first set its affinity to 0 in the configuration.
+      description: New partitions can still be created in this storage, so first set its affinity to 0 with `storage/backends.update`.
       x-body-max-bytes: 256000
       x-body-max-text: 250.0KiB
       parameters:
@@ -2687,6 +2688,134 @@ paths:
         - 400 storage is invalid; storage cannot be empty
         - 400 storage is invalid; no other storage takes new partitions
         - 400 storage does not exist; no such storage named '<s>'
+        - 454 internal error, try your request again
+  /v1/queues.rebalance:
+    post:
+      tags: [storage]
+      operationId: queuesRebalance
+      summary: Starts moving partitions of all queues, so that each storage has the share that its affinity gives it.
+      description: |
+        The call returns once the moves are recorded. They work like those of `partitions.move`, and continue after a failover.
+        `storage/backends.list` shows the moves beforehand, and their progress. If the call fails, repeat it.
+      x-body-max-bytes: 256000
+      x-body-max-text: 250.0KiB
+      parameters:
+        - $ref: '#/components/parameters/Accept'
+      requestBody:
+        required: true
+        content:
+          application/json:
+            schema: {$ref: '#/components/schemas/QueuesRebalanceRequest'}
+            examples:
+              all:
+                value: {}
+          application/protobuf:
+            schema: {$ref: '#/components/schemas/Protobuf'}
+            x-protobuf-message: querator.QueuesRebalanceRequest
+      responses:
+        '200':
+          description: How many moves the call has started.
+          content:
+            application/json:
+              schema: {$ref: '#/components/schemas/QueuesRebalanceResponse'}
+              examples:
+                two-moves:
+                  value: {"queues_changed": 1, "partitions_created": 2, "partitions_draining": 2}
+            application/protobuf:
+              schema: {$ref: '#/components/schemas/Protobuf'}
+              x-protobuf-message: querator.QueuesRebalanceResponse
+        '400': {$ref: '#/components/responses/Refused'}
+        '401': {$ref: '#/components/responses/Unauthorized'}
+        '403': {$ref: '#/components/responses/Forbidden'}
+        '453': {$ref: '#/components/responses/Failed'}
+        '454': {$ref: '#/components/responses/Retry'}
+        '455': {$ref: '#/components/responses/NotUnderstood'}
+        '500': {$ref: '#/components/responses/InternalError'}
+      x-messages:
+        - $ref: '#/components/x-messages/transport'
+        - 400 rebalance is refused; no storage backend can take partitions, raise an affinity with storage/backends.update
+        - 454 internal error, try your request again
+  /v1/storage/backends.list:
+    post:
+      tags: [storage]
+      operationId: storageBackendsList
+      summary: Lists the storages with their affinities, their partitions, and the moves that a rebalance would start.
+      description: The counts come from the memory of the partitions' owners, so the call does not wait for a database.
+      x-body-max-bytes: 256000
+      x-body-max-text: 250.0KiB
+      parameters:
+        - $ref: '#/components/parameters/Accept'
+      requestBody:
+        required: true
+        content:
+          application/json:
+            schema: {$ref: '#/components/schemas/StorageBackendsListRequest'}
+            examples:
+              all:
+                value: {}
+          application/protobuf:
+            schema: {$ref: '#/components/schemas/Protobuf'}
+            x-protobuf-message: querator.StorageBackendsListRequest
+      responses:
+        '200':
+          description: The storages.
+          content:
+            application/json:
+              schema: {$ref: '#/components/schemas/StorageBackendsListResponse'}
+              examples:
+                one:
+                  value: {"backends": [{"backend": "old", "affinity": 1, "configured": true, "partitions": [{"queue_name": "email-queue", "partition": 0, "state": "available", "unleased": 3, "leased": 1, "scheduled": 0, "failures": 0}], "pending": {}}]}
+            application/protobuf:
+              schema: {$ref: '#/components/schemas/Protobuf'}
+              x-protobuf-message: querator.StorageBackendsListResponse
+        '400': {$ref: '#/components/responses/Refused'}
+        '401': {$ref: '#/components/responses/Unauthorized'}
+        '403': {$ref: '#/components/responses/Forbidden'}
+        '453': {$ref: '#/components/responses/Failed'}
+        '454': {$ref: '#/components/responses/Retry'}
+        '455': {$ref: '#/components/responses/NotUnderstood'}
+        '500': {$ref: '#/components/responses/InternalError'}
+      x-messages:
+        - $ref: '#/components/x-messages/transport'
+        - 454 internal error, try your request again
+  /v1/storage/backends.update:
+    post:
+      tags: [storage]
+      operationId: storageBackendsUpdate
+      summary: Saves a storage's affinity for all nodes.
+      description: |
+        The saved affinity overrides the setting, also after a restart. It applies to new partitions, `storages.drain` and
+        `queues.rebalance`. The call itself moves nothing.
+      x-body-max-bytes: 256000
+      x-body-max-text: 250.0KiB
+      parameters:
+        - $ref: '#/components/parameters/Accept'
+      requestBody:
+        required: true
+        content:
+          application/json:
+            schema: {$ref: '#/components/schemas/StorageBackendsUpdateRequest'}
+            examples:
+              double:
+                value: {"backend": "new", "affinity": 2}
+          application/protobuf:
+            schema: {$ref: '#/components/schemas/Protobuf'}
+            x-protobuf-message: querator.StorageBackendsUpdateRequest
+      responses:
+        '200': {$ref: '#/components/responses/Done'}
+        '400': {$ref: '#/components/responses/Refused'}
+        '401': {$ref: '#/components/responses/Unauthorized'}
+        '403': {$ref: '#/components/responses/Forbidden'}
+        '453': {$ref: '#/components/responses/Failed'}
+        '454': {$ref: '#/components/responses/Retry'}
+        '455': {$ref: '#/components/responses/NotUnderstood'}
+        '500': {$ref: '#/components/responses/InternalError'}
+      x-messages:
+        - $ref: '#/components/x-messages/transport'
+        - 400 backend is invalid; cannot be empty
+        - 400 backend is invalid; '<b>' is not a known storage backend
+        - 400 affinity is invalid; affinity cannot be negative, got <a>
+        - 400 affinity is invalid; affinity must be a number from 0 to 1000, got <a>
         - 454 internal error, try your request again
   /v1/outboxes.list:
     post:
@@ -3934,6 +4063,7 @@ components:
       - 400 invalid queue; namespace '<n>' has too many queues
       - 400 invalid queue; there are too many queues
       - 400 partitions is invalid; there are too many partitions
+      - 400 partitions is invalid; every storage has the affinity 0, raise one with storage/backends.update
       - 453 service is shutting down
       - 454 internal error, try your request again
     queueName:
@@ -5810,6 +5940,198 @@ components:
           x-protobuf-name: storage
           x-protobuf-number: 1
           x-protobuf-type: string
+    QueuesRebalanceRequest:
+      type: object
+      x-protobuf-message: querator.QueuesRebalanceRequest
+      additionalProperties: false
+      properties: {}
+    QueuesRebalanceResponse:
+      description: All counts are always present. A move counts as one partition created and one draining.
+      x-go-name: QueuesRebalanceResponseBody
+      type: object
+      x-protobuf-message: querator.QueuesRebalanceResponse
+      additionalProperties: false
+      properties:
+        queues_changed:
+          description: The number of queues that have partitions to move.
+          type: integer
+          format: int32
+          x-protobuf-name: queuesChanged
+          x-protobuf-number: 1
+          x-protobuf-type: int32
+        partitions_created:
+          type: integer
+          format: int32
+          x-protobuf-name: partitionsCreated
+          x-protobuf-number: 2
+          x-protobuf-type: int32
+        partitions_draining:
+          type: integer
+          format: int32
+          x-protobuf-name: partitionsDraining
+          x-protobuf-number: 3
+          x-protobuf-type: int32
+    StorageBackendsListRequest:
+      type: object
+      x-protobuf-message: querator.StorageBackendsListRequest
+      additionalProperties: false
+      properties: {}
+    StorageBackendsListResponse:
+      x-go-name: StorageBackendsListResponseBody
+      type: object
+      x-protobuf-message: querator.StorageBackendsListResponse
+      additionalProperties: false
+      properties:
+        backends:
+          description: The configured storages in their order, followed by any others that hold partitions.
+          type: array
+          items: {$ref: '#/components/schemas/StorageBackend'}
+          x-protobuf-name: backends
+          x-protobuf-number: 1
+          x-protobuf-type: repeated querator.StorageBackend
+    StorageBackend:
+      type: object
+      x-protobuf-message: querator.StorageBackend
+      additionalProperties: false
+      properties:
+        backend:
+          description: The name of the storage.
+          type: string
+          x-protobuf-name: backend
+          x-protobuf-number: 1
+          x-protobuf-type: string
+        affinity:
+          description: The saved affinity, or else the setting. Absent if the storage is not configured.
+          type: number
+          format: double
+          x-protobuf-name: affinity
+          x-protobuf-number: 2
+          x-protobuf-type: double
+        configured:
+          description: Whether the node that responds has this storage in its settings.
+          type: boolean
+          x-protobuf-name: configured
+          x-protobuf-number: 3
+          x-protobuf-type: bool
+        partitions:
+          description: The partitions that the storage holds, sorted by queue and number.
+          type: array
+          items: {$ref: '#/components/schemas/BackendPartition'}
+          x-protobuf-name: partitions
+          x-protobuf-number: 5
+          x-protobuf-type: repeated querator.BackendPartition
+        pending:
+          description: The moves that `queues.rebalance` would start. Always present.
+          $ref: '#/components/schemas/BackendPending'
+          x-protobuf-name: pending
+          x-protobuf-number: 6
+          x-protobuf-type: querator.BackendPending
+    BackendPartition:
+      description: The counts of items are absent while the partition cannot be read.
+      type: object
+      x-protobuf-message: querator.BackendPartition
+      additionalProperties: false
+      properties:
+        queue_name:
+          type: string
+          x-protobuf-name: queueName
+          x-protobuf-number: 1
+          x-protobuf-type: string
+        partition:
+          type: integer
+          format: int32
+          x-protobuf-name: partition
+          x-protobuf-number: 2
+          x-protobuf-type: int32
+        state:
+          description: '`draining` if the partition is being removed or is moving to another storage, and otherwise `available`.'
+          type: string
+          x-protobuf-name: state
+          x-protobuf-number: 3
+          x-protobuf-type: string
+        unleased:
+          description: The number of waiting items, which are neither leased nor scheduled.
+          type: integer
+          format: int32
+          x-protobuf-name: unleased
+          x-protobuf-number: 4
+          x-protobuf-type: int32
+        leased:
+          type: integer
+          format: int32
+          x-protobuf-name: leased
+          x-protobuf-number: 5
+          x-protobuf-type: int32
+        scheduled:
+          type: integer
+          format: int32
+          x-protobuf-name: scheduled
+          x-protobuf-number: 6
+          x-protobuf-type: int32
+        failures:
+          description: 0 if the partition is healthy, and -1 while it cannot be read or is still counting its items.
+          type: integer
+          format: int32
+          x-protobuf-name: failures
+          x-protobuf-number: 7
+          x-protobuf-type: int32
+    BackendPending:
+      type: object
+      x-protobuf-message: querator.BackendPending
+      additionalProperties: false
+      properties:
+        create:
+          description: The partitions that would move to the storage.
+          type: array
+          items: {$ref: '#/components/schemas/BackendPendingQueue'}
+          x-protobuf-name: create
+          x-protobuf-number: 1
+          x-protobuf-type: repeated querator.BackendPendingQueue
+        drain:
+          description: The partitions that would leave the storage.
+          type: array
+          items: {$ref: '#/components/schemas/BackendPendingQueue'}
+          x-protobuf-name: drain
+          x-protobuf-number: 2
+          x-protobuf-type: repeated querator.BackendPendingQueue
+    BackendPendingQueue:
+      type: object
+      x-protobuf-message: querator.BackendPendingQueue
+      additionalProperties: false
+      properties:
+        queue_name:
+          type: string
+          x-protobuf-name: queueName
+          x-protobuf-number: 1
+          x-protobuf-type: string
+        partitions:
+          description: The numbers of the partitions.
+          type: array
+          items: {type: integer, format: int32}
+          x-protobuf-name: partitions
+          x-protobuf-number: 2
+          x-protobuf-type: repeated int32
+    StorageBackendsUpdateRequest:
+      type: object
+      x-protobuf-message: querator.StorageBackendsUpdateRequest
+      additionalProperties: false
+      required: [backend]
+      properties:
+        backend:
+          description: The name of a configured storage.
+          type: string
+          x-protobuf-name: backend
+          x-protobuf-number: 1
+          x-protobuf-type: string
+        affinity:
+          description: The storage's share of partitions, relative to the other storages. With 0, it gets none. If the field is absent, the affinity stays unchanged.
+          type: number
+          format: double
+          minimum: 0
+          maximum: 1000
+          x-protobuf-name: affinity
+          x-protobuf-number: 2
+          x-protobuf-type: double
     QueueStatsRequest:
       type: object
       x-protobuf-message: querator.QueueStatsRequest
@@ -7295,6 +7617,20 @@ components:
           x-protobuf-name: namespace
           x-protobuf-number: 11
           x-protobuf-type: string
+        pending:
+          description: The moves that `queues.rebalance` would start. Absent if there are none. Only `queues.info` and `queues.list` set it.
+          $ref: '#/components/schemas/QueuePending'
+          readOnly: true
+          x-protobuf-name: pending
+          x-protobuf-number: 12
+          x-protobuf-type: querator.QueuePending
+        rebalance_refused:
+          description: Why `queues.rebalance` would be refused. Only `queues.info` and `queues.list` set it.
+          type: string
+          readOnly: true
+          x-protobuf-name: rebalanceRefused
+          x-protobuf-number: 13
+          x-protobuf-type: string
         retry_delay:
           description: The initial back-off. An item that is retried without a time waits for a random duration up to this value. At most 8760h. Without it, the item is available at once.
           type: string
@@ -7629,6 +7965,38 @@ components:
           x-protobuf-name: partition
           x-protobuf-number: 1
           x-protobuf-type: int32
+        storage_name:
+          description: The storage that holds the partition.
+          type: string
+          x-protobuf-name: storageName
+          x-protobuf-number: 2
+          x-protobuf-type: string
+        state:
+          description: '`draining` if the partition is being removed or is moving to another storage, and otherwise `available`.'
+          type: string
+          x-protobuf-name: state
+          x-protobuf-number: 3
+          x-protobuf-type: string
+    QueuePending:
+      description: The moves of one queue. Each move has an entry in both lists.
+      type: object
+      x-protobuf-message: querator.QueuePending
+      additionalProperties: false
+      properties:
+        create:
+          description: The partitions that would move, with the storages that they would move to.
+          type: array
+          items: {$ref: '#/components/schemas/PartitionInfo'}
+          x-protobuf-name: create
+          x-protobuf-number: 1
+          x-protobuf-type: repeated querator.PartitionInfo
+        drain:
+          description: The same partitions, with the storages that they would leave.
+          type: array
+          items: {$ref: '#/components/schemas/PartitionInfo'}
+          x-protobuf-name: drain
+          x-protobuf-number: 2
+          x-protobuf-type: repeated querator.PartitionInfo
     QueuesListRequest:
       type: object
       x-protobuf-message: querator.QueuesListRequest

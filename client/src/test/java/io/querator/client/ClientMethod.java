@@ -79,6 +79,8 @@ import io.querator.client.message.QueuesPlanRequest;
 import io.querator.client.message.QueuesPlanResponse;
 import io.querator.client.message.QueuesPutRequest;
 import io.querator.client.message.QueuesPutResponse;
+import io.querator.client.message.QueuesRebalanceRequest;
+import io.querator.client.message.QueuesRebalanceResponse;
 import io.querator.client.message.Redrive;
 import io.querator.client.message.RedrivesListRequest;
 import io.querator.client.message.RedrivesListResponse;
@@ -102,6 +104,10 @@ import io.querator.client.message.ScheduleRequest;
 import io.querator.client.message.SchedulesListRequest;
 import io.querator.client.message.SchedulesListResponse;
 import io.querator.client.message.SchedulesRunResponse;
+import io.querator.client.message.StorageBackend;
+import io.querator.client.message.StorageBackendsListRequest;
+import io.querator.client.message.StorageBackendsListResponse;
+import io.querator.client.message.StorageBackendsUpdateRequest;
 import io.querator.client.message.StorageItem;
 import io.querator.client.message.StorageItemsDeleteRequest;
 import io.querator.client.message.StorageItemsFindRequest;
@@ -350,7 +356,23 @@ record ClientMethod<Q extends Message>(
         command(
             Call.STORAGES_DRAIN,
             StoragesDrainRequest.newBuilder().setStorage("s").build(),
-            QueratorClient::drainStorage));
+            QueratorClient::drainStorage),
+        new ClientMethod<>(
+            Call.QUEUES_REBALANCE,
+            QueuesRebalanceRequest.getDefaultInstance(),
+            QueuesRebalanceResponse.newBuilder().setQueuesChanged(1).build(),
+            QueratorClient::rebalanceQueues),
+        new ClientMethod<>(
+            Call.STORAGE_BACKENDS_LIST,
+            StorageBackendsListRequest.getDefaultInstance(),
+            StorageBackendsListResponse.newBuilder()
+                .addBackends(StorageBackend.newBuilder().setBackend("s"))
+                .build(),
+            QueratorClient::storageBackends),
+        command(
+            Call.STORAGE_BACKENDS_UPDATE,
+            StorageBackendsUpdateRequest.newBuilder().setBackend("s").setAffinity(0).build(),
+            QueratorClient::updateStorageBackend));
   }
 
   private static Stream<ClientMethod<?>> queues() {

@@ -49,6 +49,7 @@ public final class CommandTraining {
           "keys",
           "api queues.list",
           "partitions list a",
+          "storages list",
           "cluster status",
           "queues clear a --yes",
           "queues rm a a-dead --yes",

@@ -605,6 +605,10 @@ public final class NodeService implements AutoCloseable {
     return queueSeals;
   }
 
+  public Storages storages() {
+    return storages;
+  }
+
   public PartitionMoves moves() {
     return moves;
   }

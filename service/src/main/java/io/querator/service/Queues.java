@@ -57,6 +57,7 @@ public final class Queues {
   private final List<Selection> selections = new ArrayList<>();
 
   private final AtomicLong removals = new AtomicLong();
+  private final AtomicLong placements = new AtomicLong();
   private final DamagedDefinitions damaged = new DamagedDefinitions();
   private volatile boolean loaded;
   private volatile Consumer<ServedQueue> removalListener = _ -> {};
@@ -153,6 +154,11 @@ public final class Queues {
     return new HashMap<>(partitionsByStorage);
   }
 
+  /// Returns a number that increases after the partitions of any queue have changed.
+  public long placements() {
+    return placements.get();
+  }
+
   // Changes, which only the service thread makes
 
   public void loaded() {
@@ -184,6 +190,9 @@ public final class Queues {
       removeFromDeadQueue(before);
     }
     count(before == null ? List.of() : before.partitions(), record.partitions());
+    if (before == null || !before.partitions().equals(record.partitions())) {
+      placements.incrementAndGet();
+    }
   }
 
   public void remove(ServedQueue queue) {
@@ -196,6 +205,7 @@ public final class Queues {
     }
     inOrder.computeIfPresent(
         queue.name(), (_, there) -> Objects.equals(there, queue) ? null : there);
+    placements.incrementAndGet();
     removals.incrementAndGet();
   }
 

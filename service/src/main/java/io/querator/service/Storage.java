@@ -16,8 +16,8 @@ import org.slf4j.LoggerFactory;
 /// @param name the name in the configuration, which is also stored in each partition's record
 /// @param source returns the store, and throws [StorageException.Unavailable] until the store has
 ///   been opened
-/// @param affinity this storage's share of new partitions, relative to the other storages. With 0,
-///   it gets none
+/// @param affinity the setting for this storage's share of partitions. [Storages#affinities] has
+///   the value that applies
 /// @param catalogue returns whether the database contains queue definitions, although only those of
 ///   the first storage are used. It may throw a [StorageException]
 /// @param full returns whether the database has no room for new items. Other writes are still

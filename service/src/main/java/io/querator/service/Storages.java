@@ -7,10 +7,12 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.Supplier;
 
 /// The configured databases, in the order of the configuration.
 public final class Storages {
   private final Map<String, Storage> byName = new LinkedHashMap<>();
+  private volatile Supplier<Map<String, Double>> saved = Map::of;
 
   /// @throws IllegalArgumentException if two storages have the same name, or if no storage accepts
   ///   new partitions
@@ -31,6 +33,26 @@ public final class Storages {
 
   public Optional<Storage> find(String name) {
     return Optional.ofNullable(byName.get(name));
+  }
+
+  /// Sets the source of the saved affinities by storage name, which override the settings.
+  public void overrideAffinitiesBy(Supplier<Map<String, Double>> source) {
+    saved = source;
+  }
+
+  /// Returns a new map with each storage's share of partitions, relative to the other storages, in
+  /// the order of the configuration. A storage with 0 gets none, and all may have 0.
+  public Map<String, Double> affinities() {
+    Map<String, Double> overrides = saved.get();
+    Map<String, Double> affinities = new LinkedHashMap<>();
+    byName.forEach(
+        (name, storage) -> affinities.put(name, overrides.getOrDefault(name, storage.affinity())));
+    return affinities;
+  }
+
+  /// Whether any storage has an affinity above 0.
+  public boolean takePartitions() {
+    return affinities().values().stream().anyMatch(affinity -> affinity > 0);
   }
 
   /// Returns a description of each cleanup that keeps failing, by storage name.

@@ -22,6 +22,8 @@ public final class AdminCalls {
         .onChange(Call.PARTITIONS_MOVE, new MovePartitionHandler(service.moves(), queues, moves))
         .onChange(Call.STORAGES_DRAIN, new DrainStorageHandler(service.moves(), queues, moves))
         .on(Call.ACCESS_ME, new AccessMeHandler());
+    new BackendCalls(queues, service::allNodesAreNew)
+        .register(calls, service.storages(), service.moves(), service.stats(), access);
     new AccessCalls(access, new Namespaces(access, service)).bind(new AccessHandlers(calls));
   }
 }

@@ -119,8 +119,10 @@ public final class AutomaticDeadQueues {
     if (!quotas.takesQueues(namespace, 1)) {
       return Optional.of("would exceed the namespace's quota of queues");
     }
-    return service.definitions().roomFor(1, 1) == DefinitionResult.DONE
-        ? Optional.empty()
-        : Optional.of("would exceed queue.queues-max or queue.partitions-max");
+    return switch (service.definitions().roomFor(1, 1)) {
+      case DONE -> Optional.empty();
+      case NO_STORAGE -> Optional.of("is not created while every storage has the affinity 0");
+      default -> Optional.of("would exceed queue.queues-max or queue.partitions-max");
+    };
   }
 }

@@ -9,9 +9,11 @@ import io.querator.client.Limits;
 import io.querator.client.Text;
 import io.querator.client.message.QueuesListRequest;
 import io.querator.client.message.QueuesListResponse;
+import io.querator.service.ServedQueue;
+import java.util.List;
 
 /// Handles `queues.list`.
-public record ListQueuesHandler(QueueLookup queues)
+public record ListQueuesHandler(QueueLookup queues, QueuePlacements placements)
     implements CallHandler<QueuesListRequest, QueuesListResponse> {
   @Override
   public QueuesListResponse handle(QueuesListRequest request, RequestContext context) {
@@ -22,12 +24,8 @@ public record ListQueuesHandler(QueueLookup queues)
     int limit = limit(request.getLimit());
     String pivot = pivot(request.getPivot());
     queues.checkLoaded();
-    QueuesListResponse.Builder answer = QueuesListResponse.newBuilder();
-    queues
-        .queues()
-        .list(namespace, pivot, access::isFor, limit)
-        .forEach(queue -> answer.addItems(QueueInfos.of(queue, access)));
-    return answer.build();
+    List<ServedQueue> page = queues.queues().list(namespace, pivot, access::isFor, limit);
+    return QueuesListResponse.newBuilder().addAllItems(placements.describe(page, access)).build();
   }
 
   /// Validates a request's `limit`, and applies the default.

@@ -40,6 +40,9 @@ public final class QueueCalls {
     ListPartitionsHandler partitions =
         new ListPartitionsHandler(queues, routes.onNodes(Call.PARTITIONS_LIST, NODE_TIMEOUT));
 
+    QueuePlacements placements =
+        new QueuePlacements(service.storages(), service.moves(), service::allNodesAreNew);
+
     PutQueueHandler put = new PutQueueHandler(create, changes, queues);
     SubscriptionHandlers subscriptions =
         new SubscriptionHandlers(service, queues, deadlines, routes);
@@ -54,8 +57,8 @@ public final class QueueCalls {
         .onChange(Call.QUEUES_CREATE, create)
         .onChange(Call.QUEUES_UPDATE, new UpdateQueueHandler(queues, changes))
         .onChange(Call.QUEUES_DELETE, new DeleteQueueHandler(service, queues, deadlines))
-        .on(Call.QUEUES_LIST, new ListQueuesHandler(queues))
-        .on(Call.QUEUES_INFO, new QueueInfoHandler(queues))
+        .on(Call.QUEUES_LIST, new ListQueuesHandler(queues, placements))
+        .on(Call.QUEUES_INFO, new QueueInfoHandler(queues, placements))
         .onChange(Call.QUEUE_PAUSE, pause)
         .onChange(
             Call.QUEUE_RESUME,

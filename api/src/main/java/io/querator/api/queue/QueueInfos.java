@@ -23,7 +23,10 @@ public final class QueueInfos {
   /// Converts a definition for a response, which shows the paths of push URLs only to a caller who
   /// may change them.
   public static QueueInfo of(ServedQueue queue, CallAccess access) {
-    ServedQueue.View view = queue.view();
+    return of(queue.view(), access);
+  }
+
+  static QueueInfo of(ServedQueue.View view, CallAccess access) {
     QueueRecord record = view.record();
     QueueInfo info =
         of(record).toBuilder()

@@ -1,6 +1,5 @@
 package io.querator.api.queue;
 
-import java.util.Collections;
 import io.querator.api.CallHandler;
 import io.querator.api.QueueLookup;
 import io.querator.api.RequestContext;
@@ -17,6 +16,7 @@ import io.querator.service.routing.PartitionSlot;
 import io.querator.storage.catalog.QueueDefinition.Pause;
 import java.time.Duration;
 import java.time.InstantSource;
+import java.util.Collections;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;

@@ -61,7 +61,12 @@ record Inventory(QueratorClient client) {
           .getLogicalQueues(0)
           .getPartitionsList()
           .stream()
-          .map(one -> one.toBuilder().clearAverageAge().clearAverageLeasedAge().clearNextLifecycleRun().build())
+          .map(one ->
+              one.toBuilder()
+                  .clearAverageAge()
+                  .clearAverageLeasedAge()
+                  .clearNextLifecycleRun()
+                  .build())
           .forEach(one -> all.add(new Counted(queue, one)));
     }
     return all;

@@ -34,6 +34,8 @@ final class ActionTest {
           Map.entry(Call.CLUSTER_DRAIN, DRAIN_NODE),
           Map.entry(Call.CLUSTER_UNDRAIN, DRAIN_NODE),
           Map.entry(Call.STORAGES_DRAIN, "The fault move-partitions makes it beside the operator."),
+          Map.entry(Call.QUEUES_REBALANCE, "It requests the same moves as `storages.drain`."),
+          Map.entry(Call.STORAGE_BACKENDS_UPDATE, "It changes no item and no partition."),
           Map.entry(Call.USERS_CREATE, ACCESS),
           Map.entry(Call.USERS_DELETE, ACCESS),
           Map.entry(Call.APIKEYS_CREATE, ACCESS),
@@ -53,6 +55,7 @@ final class ActionTest {
           Permission.APIKEY_LIST,
           Permission.ROLE_LIST,
           Permission.ROLEBINDING_LIST,
+          Permission.BACKEND_LIST,
           Permission.SYSTEM_HEALTH);
 
   /// `SimulationIT` shows that the operator really makes the calls that it lists.

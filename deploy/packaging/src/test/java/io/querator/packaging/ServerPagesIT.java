@@ -139,8 +139,6 @@ final class ServerPagesIT {
       reader.startNode(node + " --storages-1-affinity 0");
       shell.run(
           "querator queues create email-queue --partitions 2", "querator produce email-queue a b");
-      reader.stopNodes();
-      reader.startNode(node + " --storages-0-affinity 0");
 
       reader.typeRest();
 

@@ -79,6 +79,7 @@ class AuditLogTest {
             "queues.list",
             "queues.overview",
             "partitions.list",
+            "storage/backends.list",
             "redrives.list",
             "schedules.list",
             "dead.overview",

@@ -88,7 +88,7 @@ class CallPermissionsTest {
 
   /// They concern the whole cluster.
   private static final Set<String> SYSTEM =
-      Set.of("namespace", "user", "apikey", "cluster", "system");
+      Set.of("namespace", "user", "apikey", "cluster", "system", "backend");
 
   private final TestNode node = new TestNode(new AdminKey());
 
@@ -211,7 +211,7 @@ class CallPermissionsTest {
             .filter(text -> !text.equals(ALTERNATIVES.get(call)))
             .toList();
     String noun = permission(call).text().replaceAll("\\..*", "");
-    boolean ofSystem = SYSTEM.contains(noun);
+    boolean ofSystem = SYSTEM.contains(noun) || call.equals(Call.QUEUES_REBALANCE);
     String path = call.path();
     String request = request(call);
     makeQueue();
@@ -261,9 +261,40 @@ class CallPermissionsTest {
             .filter(row -> List.of(row.getValue().split(" ")).contains(name))
             .map(Map.Entry::getKey)
             .findAny()
-            .orElse(name.replace("s.", "."));
+            .orElse(name.replace("storage/", "").replace("s.", "."));
 
     assertThat(permission(call).text()).isEqualTo(published);
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"queues.rebalance", "storage/backends.list", "storage/backends.update"})
+  void givesOnlyTheRoleAdminTheCallsAboutStorages(String call) {
+    String path = "/v1/" + call;
+
+    assertThat(with(keyWithRole("Admin", call), path, "{}").status()).isIn(200, 400);
+    assertThat(
+            List.of(
+                keyWithRole("NamespaceOwner", call),
+                keyWithRole("PublicViewer", call),
+                key("", List.of("queue.*"))))
+        .allMatch(key -> isDenied(with(key, path, "{}")));
+  }
+
+  private String keyWithRole(String role, String username) {
+    String user =
+        admin("/v1/users.create", "{'username':'%s'}".formatted(role + username))
+            .body()
+            .path("id")
+            .asText();
+    Answer bound =
+        admin(
+            "/v1/rolebindings.create",
+            "{'namespace':'_system','user_id':'%s','role_name':'%s'}".formatted(user, role));
+    assertThat(bound.status()).isEqualTo(200);
+    return admin("/v1/apikeys.create", "{'user_id':'%s'}".formatted(user))
+        .body()
+        .path("key")
+        .asText();
   }
 
   @Test

@@ -302,7 +302,7 @@ class NodeMetricsTest {
             ChainStats.NONE,
             0,
             0,
- Long.MAX_VALUE),
+            Long.MAX_VALUE),
         mailbox,
         PendingWork.NONE);
   }

@@ -246,7 +246,8 @@ class QueueLabelsTest {
               dropped,
               new ChainStats(0, 0, "", 0, 0, 0, suspended),
               0,
-              0, Long.MAX_VALUE);
+              0,
+              Long.MAX_VALUE);
       PendingWork pending =
           new PendingWork(PendingWork.Kind.PUSH, "", Micros.of(now.minus(stalledFor)));
       PartitionReading partition =

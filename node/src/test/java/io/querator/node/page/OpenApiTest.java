@@ -344,6 +344,7 @@ class OpenApiTest {
                 Map.entry("QueueInfo.reference", Limits.QUEUE_REFERENCE_BYTES_MAX),
                 Map.entry("QueueInfo.lease_timeout", Limits.QUEUE_TIMEOUT_TEXT_BYTES_MAX),
                 Map.entry("QueueInfo.expire_timeout", Limits.QUEUE_TIMEOUT_TEXT_BYTES_MAX),
+                Map.entry("StorageBackendsUpdateRequest.affinity", Limits.AFFINITY_MAX),
                 Map.entry("QueueInfo.max_attempts", Limits.QUEUE_MAX_ATTEMPTS_MAX),
                 Map.entry("QueueProduceItem.priority", Limits.PRIORITY_LAST),
                 Map.entry("QueueLeaseItem.priority", Limits.PRIORITY_LAST),

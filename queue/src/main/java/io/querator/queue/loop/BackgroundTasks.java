@@ -173,7 +173,9 @@ final class BackgroundTasks {
 
   /// Returns when the rows beyond the windows are next scanned for expiry, or [Long#MAX_VALUE].
   long nextExpiryScan(PartitionMemory memory) {
-    return wanted(Work.SCAN_EXPIRED, memory) ? notBefore(Work.SCAN_EXPIRED, memory) : Long.MAX_VALUE;
+    return wanted(Work.SCAN_EXPIRED, memory)
+        ? notBefore(Work.SCAN_EXPIRED, memory)
+        : Long.MAX_VALUE;
   }
 
   private long notBefore(Work work, PartitionMemory memory) {

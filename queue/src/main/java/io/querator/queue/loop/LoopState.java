@@ -91,8 +91,11 @@ final class LoopState {
     PartitionMemory memory = current.orNull();
     publisher.publishPending(memory == null ? PendingWork.NONE : observeProgress(memory));
     publisher.publish(
-        status, memory, totals, settings.paused() || (memory != null && memory.holdsDeliveries()),
- memory == null ? Long.MAX_VALUE : maintenance.nextExpiryCheck(memory));
+        status,
+        memory,
+        totals,
+        settings.paused() || (memory != null && memory.holdsDeliveries()),
+        memory == null ? Long.MAX_VALUE : maintenance.nextExpiryCheck(memory));
   }
 
   private PendingWork observeProgress(PartitionMemory memory) {

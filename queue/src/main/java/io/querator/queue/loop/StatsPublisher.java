@@ -103,7 +103,12 @@ final class StatsPublisher {
   /// @param paused whether leasing is paused. No ready items are reported then, so that lease
   ///   requests do not wake this partition
   /// @param nextExpiryCheck see [PartitionStats]
-  void publish(Status status, @Nullable PartitionMemory memory, ItemTotals totals, boolean paused, long nextExpiryCheck) {
+  void publish(
+      Status status,
+      @Nullable PartitionMemory memory,
+      ItemTotals totals,
+      boolean paused,
+      long nextExpiryCheck) {
     delayed = memory == null ? null : memory.delayed;
     if (!usesBatches
         && memory != null
@@ -127,7 +132,9 @@ final class StatsPublisher {
       hasSchedules = !memory.cron.isEmpty();
     }
     PartitionStats latest =
-        memory == null ? PartitionStats.of(status) : stats(status, memory, totals, paused, nextExpiryCheck);
+        memory == null
+            ? PartitionStats.of(status)
+            : stats(status, memory, totals, paused, nextExpiryCheck);
     if (status != Status.CLOSED) {
       statsWhileOpen = latest;
     }
@@ -147,7 +154,11 @@ final class StatsPublisher {
   }
 
   private static PartitionStats stats(
-      Status status, PartitionMemory memory, ItemTotals totals, boolean paused, long nextExpiryCheck) {
+      Status status,
+      PartitionMemory memory,
+      ItemTotals totals,
+      boolean paused,
+      long nextExpiryCheck) {
     ItemCounts counts = memory.counts;
     LeaseOffer offer = LeaseOffer.of(memory);
     return new PartitionStats(
@@ -179,7 +190,7 @@ final class StatsPublisher {
         memory.chains.stats(totals),
         totals.skippedRuns,
         memory.heldUntil(),
- nextExpiryCheck);
+        nextExpiryCheck);
   }
 
   private static RetryCounts retrying(PartitionMemory memory) {

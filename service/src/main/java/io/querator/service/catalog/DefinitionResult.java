@@ -12,6 +12,8 @@ public enum DefinitionResult {
   TOO_MANY_QUEUES,
   /// The configured maximum number of partitions would be exceeded.
   TOO_MANY_PARTITIONS,
+  /// Every storage has the affinity 0, so no partition can be created.
+  NO_STORAGE,
   /// The queue has items, so deleting it requires `force`.
   NOT_EMPTY,
   /// The queue is another queue's dead-letter queue, so deleting it requires `force`.

@@ -5,7 +5,6 @@ import io.querator.service.Allowance;
 import io.querator.service.Queues;
 import io.querator.service.ServedQueue;
 import io.querator.service.ServiceSettings;
-import io.querator.service.Storage;
 import io.querator.service.Storages;
 import io.querator.service.catalog.CatalogueFollower.Followed;
 import io.querator.service.routing.PartitionRouter;
@@ -22,8 +21,8 @@ import io.querator.storage.catalog.QueueRecord;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
-import java.util.HashMap;
 import java.util.HashSet;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -36,7 +35,6 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.function.BooleanSupplier;
 import java.util.function.Function;
-import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
 import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
@@ -102,8 +100,11 @@ public final class QueueDefinitions {
     return settings.partitionsPerQueueMax();
   }
 
-  /// Returns `DONE` if the limits allow this many more queues and partitions.
+  /// Returns `DONE` if the limits and affinities allow this many more queues and partitions.
   public DefinitionResult roomFor(int newQueues, int newPartitions) {
+    if (newPartitions > 0 && !storages.takePartitions()) {
+      return DefinitionResult.NO_STORAGE;
+    }
     if (!queuesAllowed.hasRoom(newQueues)) {
       return DefinitionResult.TOO_MANY_QUEUES;
     }
@@ -139,28 +140,41 @@ public final class QueueDefinitions {
     }
     try {
       return withPartitions(
-          definition.partitions(), () -> make(name, namespace, definition, deadline));
+          Repartition.missing(List.of(), definition.partitions()),
+          List.of(),
+          partitions -> make(name, namespace, definition, partitions, deadline));
     } finally {
       queuesAllowed.end(1);
     }
   }
 
-  private DefinitionResult withPartitions(int count, Supplier<DefinitionResult> change) {
-    if (!partitionsAllowed.begin(count)) {
+  /// Creates the partitions with these indexes, and passes them to `change`.
+  private DefinitionResult withPartitions(
+      List<Integer> indexes,
+      List<PartitionRecord> existing,
+      Function<List<PartitionRecord>, DefinitionResult> change) {
+    Map<String, Double> affinities = takingNew();
+    if (affinities.isEmpty() && !indexes.isEmpty()) {
+      return DefinitionResult.NO_STORAGE;
+    }
+    if (!partitionsAllowed.begin(indexes.size())) {
       return DefinitionResult.TOO_MANY_PARTITIONS;
     }
     try {
-      return change.get();
+      List<PartitionRecord> added = newPartitions(indexes, existing, affinities);
+      stored.make(added);
+      return change.apply(added);
     } finally {
-      partitionsAllowed.end(count);
+      partitionsAllowed.end(indexes.size());
     }
   }
 
   private DefinitionResult make(
-      String name, String namespace, QueueDefinition definition, long deadline) {
-    List<PartitionRecord> partitions =
-        newPartitions(Repartition.missing(List.of(), definition.partitions()), List.of());
-    stored.make(partitions);
+      String name,
+      String namespace,
+      QueueDefinition definition,
+      List<PartitionRecord> partitions,
+      long deadline) {
     Instant now = now();
     QueueRecord record =
         new QueueRecord(
@@ -199,15 +213,14 @@ public final class QueueDefinitions {
   }
 
   private List<PartitionRecord> newPartitions(
-      List<Integer> indexes, List<PartitionRecord> existing) {
-    Map<String, Integer> inQueue = new HashMap<>();
-    existing.forEach(partition -> inQueue.merge(partition.storage(), 1, Integer::sum));
-    StorageSpread spread = new StorageSpread(takingNew(), inQueue, queues.partitionsByStorage());
-    List<Storage> chosen = spread.next(indexes.size());
+      List<Integer> indexes, List<PartitionRecord> existing, Map<String, Double> affinities) {
+    List<String> chosen =
+        new StorageSpread(affinities, queues.partitionsByStorage())
+            .next(StorageSpread.counts(existing), indexes.size());
     List<PartitionRecord> partitions = new ArrayList<>(indexes.size());
     for (int i = 0; i < indexes.size(); i++) {
       PartitionKey key = PartitionKey.random(random);
-      partitions.add(new PartitionRecord(indexes.get(i), key, chosen.get(i).name(), State.ACTIVE));
+      partitions.add(new PartitionRecord(indexes.get(i), key, chosen.get(i), State.ACTIVE));
     }
     return partitions;
   }
@@ -217,14 +230,14 @@ public final class QueueDefinitions {
     return storages.find(storage).filter(heartbeats::isUnavailable).isPresent();
   }
 
-  /// Returns the storages for new partitions. Unavailable storages are left out, so that they do
-  /// not prevent queues from being created, unless no other storage remains.
-  private List<Storage> takingNew() {
-    List<Storage> there =
-        storages.all().stream()
-            .filter(storage -> storage.affinity() > 0 && !heartbeats.isUnavailable(storage))
-            .toList();
-    return there.isEmpty() ? storages.all() : there;
+  /// Returns the affinities of the storages for new partitions. Unavailable storages are left out,
+  /// so that they do not prevent queues from being created, unless no other storage remains.
+  private Map<String, Double> takingNew() {
+    Map<String, Double> taking = storages.affinities();
+    taking.values().removeIf(affinity -> affinity == 0);
+    Map<String, Double> available = new LinkedHashMap<>(taking);
+    available.keySet().removeIf(this::isUnavailable);
+    return available.isEmpty() ? taking : available;
   }
 
   /// Waits until this node has applied a change and finished the resulting work, and the other
@@ -323,15 +336,11 @@ public final class QueueDefinitions {
   private DefinitionResult update(QueueRecord before, QueueDefinition definition) {
     int count = definition.partitions();
     List<PartitionRecord> kept = Repartition.keep(before.partitions(), count);
-    List<Integer> missing = Repartition.missing(kept, count);
     return withPartitions(
-        missing.size(),
-        () -> {
-          List<PartitionRecord> added = newPartitions(missing, kept);
-          stored.make(added);
-          List<PartitionRecord> all = Repartition.inOrder(kept, added);
-          return replace(before, changed(before, definition, all), added);
-        });
+        Repartition.missing(kept, count),
+        kept,
+        added ->
+            replace(before, changed(before, definition, Repartition.inOrder(kept, added)), added));
   }
 
   private DefinitionResult replace(

@@ -2,13 +2,13 @@ package io.querator.service.relocation;
 
 import io.querator.service.Queues;
 import io.querator.service.ServedQueue;
-import io.querator.service.Storage;
 import io.querator.service.Storages;
 import io.querator.service.catalog.CatalogueFollower;
 import io.querator.service.catalog.DefinitionResult;
 import io.querator.service.catalog.PartitionRecords;
 import io.querator.service.catalog.PartitionRecords.Result;
 import io.querator.service.catalog.StorageSpread;
+import io.querator.service.relocation.RebalancePlan.Move;
 import io.querator.storage.PartitionKey;
 import io.querator.storage.StorageException;
 import io.querator.storage.catalog.Catalogue;
@@ -18,21 +18,30 @@ import io.querator.storage.catalog.Relocation;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.Iterator;
+import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.concurrent.CompletionException;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Function;
 
 /// Requests moves of partitions between storages, by recording the target in the catalogue. The
 /// partitions' owners then carry out the moves, see [Relocations]. Thread-safe.
 public final class PartitionMoves {
   private static final int TRIES = 20;
+  private static final int APPLY_SECONDS = 15;
 
   private final Catalogue catalogue;
   private final Storages storages;
   private final Queues queues;
   private final PartitionRecords records;
   private final CatalogueFollower follower;
+  private volatile Preview preview = new Preview(-1, Map.of(), RebalancePlan.NONE);
+
+  /// A plan, and the state for which it was made.
+  private record Preview(long placements, Map<String, Double> affinities, RebalancePlan plan) {}
 
   public PartitionMoves(
       Catalogue catalogue,
@@ -85,57 +94,102 @@ public final class PartitionMoves {
   /// @throws StorageException if the catalogue is unavailable or a definition is damaged. The moves
   ///   that were already requested continue
   public boolean drain(String storage) {
-    List<Storage> others =
-        storages.all().stream()
-            .filter(one -> one.affinity() > 0 && !one.name().equals(storage))
-            .toList();
-    if (others.isEmpty()) {
+    Map<String, Double> others = storages.affinities();
+    others.remove(storage);
+    if (others.values().stream().noneMatch(affinity -> affinity > 0)) {
       return false;
     }
-    Map<String, Integer> onNode = queues.partitionsByStorage();
+    StorageSpread spread = new StorageSpread(others, queues.partitionsByStorage());
     Set<String> names = new LinkedHashSet<>();
     catalogue.queues().forEach(queue -> names.add(queue.name()));
     // Queues with damaged definitions come last, so that they fail after all others have begun.
     names.addAll(catalogue.versions().keySet());
-    names.forEach(name -> drain(name, storage, others, onNode));
+    names.forEach(name -> request(name, queue -> movesOff(queue, storage, spread)));
     return true;
   }
 
-  private void drain(
-      String name, String storage, List<Storage> others, Map<String, Integer> onNode) {
+  private static List<Move> movesOff(QueueRecord queue, String storage, StorageSpread spread) {
+    Map<String, Integer> staying = StorageSpread.counts(queue.partitions());
+    staying.remove(storage);
+    List<PartitionRecord> leaving =
+        queue.partitions().stream().filter(partition -> partition.goal().equals(storage)).toList();
+    Iterator<String> targets = spread.next(staying, leaving.size()).iterator();
+    return leaving.stream()
+        .map(partition -> new Move(partition.index(), partition.key(), storage, targets.next()))
+        .toList();
+  }
+
+  /// Requests the moves that make all partitions follow the affinities. Queues with damaged
+  /// definitions are left out.
+  ///
+  /// @return the moves that were requested
+  /// @throws StorageException if the catalogue is unavailable. The moves that were already
+  ///   requested continue
+  public RebalancePlan rebalance() {
+    Map<String, List<Move>> requested = new LinkedHashMap<>();
+    RebalancePlan.make(catalogue.queues(), storages.affinities())
+        .byQueue()
+        .forEach((name, moves) -> requested.put(name, request(name, _ -> moves)));
+    requested.values().removeIf(List::isEmpty);
+    return new RebalancePlan(requested);
+  }
+
+  /// Returns what [#rebalance] would do, as far as this node knows the queues. It reads no
+  /// database, and makes a new plan only after partitions or affinities have changed.
+  public RebalancePlan preview() {
+    Map<String, Double> affinities = storages.affinities();
+    if (affinities.size() == 1) {
+      return RebalancePlan.NONE;
+    }
+    long placements = queues.placements();
+    Preview last = preview;
+    if (last.placements() != placements || !last.affinities().equals(affinities)) {
+      List<QueueRecord> records = queues.all().stream().map(ServedQueue::record).toList();
+      last = new Preview(placements, affinities, RebalancePlan.make(records, affinities));
+      preview = last;
+    }
+    return last.plan();
+  }
+
+  /// Records the moves of one queue in a single write, and waits until this node has applied it.
+  ///
+  /// @return the recorded moves. A partition that has got another goal meanwhile is left alone
+  private List<Move> request(String name, Function<QueueRecord, List<Move>> wanted) {
     for (int i = 0; i < TRIES; i++) {
       QueueRecord before = catalogue.queue(name).orElse(null);
-      if (before == null || before.partitions().stream().noneMatch(p -> p.goal().equals(storage))) {
-        return;
+      if (before == null) {
+        return List.of();
       }
-      if (catalogue.replace(before.with(drained(before, storage, others, onNode)))) {
-        var _ = follower.changedHere(name);
-        return;
+      Map<PartitionKey, Move> byKey = new HashMap<>();
+      wanted.apply(before).forEach(move -> byKey.put(move.key(), move));
+      List<Move> moves = new ArrayList<>();
+      List<PartitionRecord> after = new ArrayList<>();
+      for (PartitionRecord partition : before.partitions()) {
+        Move move = byKey.get(partition.key());
+        if (move != null && move.from().equals(partition.goal())) {
+          moves.add(move);
+          after.add(moving(partition, move.to()));
+        } else {
+          after.add(partition);
+        }
+      }
+      if (moves.isEmpty()) {
+        return moves;
+      }
+      if (catalogue.replace(before.with(after))) {
+        awaitApplied(name);
+        return moves;
       }
     }
     throw new StorageException.Unavailable(
         "queue %s changes again and again".formatted(name), null);
   }
 
-  private static List<PartitionRecord> drained(
-      QueueRecord queue, String storage, List<Storage> others, Map<String, Integer> onNode) {
-    Map<String, Integer> inQueue = new HashMap<>();
-    queue.partitions().stream()
-        .map(PartitionRecord::goal)
-        .filter(goal -> !goal.equals(storage))
-        .forEach(goal -> inQueue.merge(goal, 1, Integer::sum));
-    int leaving = (int) queue.partitions().stream().filter(p -> p.goal().equals(storage)).count();
-    Iterator<Storage> goals = new StorageSpread(others, inQueue, onNode).next(leaving).iterator();
-    List<PartitionRecord> partitions = new ArrayList<>();
-    for (PartitionRecord partition : queue.partitions()) {
-      if (partition.goal().equals(storage)) {
-        String goal = goals.next().name();
-        onNode.merge(goal, 1, Integer::sum);
-        partitions.add(moving(partition, goal));
-      } else {
-        partitions.add(partition);
-      }
+  private void awaitApplied(String name) {
+    try {
+      follower.changedHere(name).orTimeout(APPLY_SECONDS, TimeUnit.SECONDS).join();
+    } catch (CompletionException e) {
+      throw new StorageException.Unavailable("queue %s cannot be read".formatted(name), e);
     }
-    return partitions;
   }
 }

@@ -24,7 +24,11 @@ final class PartitionsCommandIT {
   private record Ended(String output, int status) {}
 
   private static Ended run(String... arguments) {
-    List<String> words = new ArrayList<>(List.of("partitions"));
+    return command("partitions", arguments);
+  }
+
+  private static Ended command(String name, String... arguments) {
+    List<String> words = new ArrayList<>(List.of(name));
     words.addAll(List.of(arguments));
     try (NodeProcess command = NodeProcess.run(Path.of("."), List.of(), Map.of(), words)) {
       int status = command.awaitEnd();
@@ -68,6 +72,13 @@ final class PartitionsCommandIT {
       assertThat(run("move", queue, "0", "none", url))
           .isEqualTo(
               new Ended("querator: storage does not exist; no such storage named 'none'", 1));
+
+      assertThat(command("storages", "affinity", "default", "0", url).status()).isZero();
+      assertThat(command("storages", "list", url).output())
+          .containsPattern("(?m)^default +0 +1 +0 +0 +1$")
+          .containsPattern("(?m)^storage-1 +1 +0 +0 +1 +0$");
+      assertThat(run("rebalance", url))
+          .isEqualTo(new Ended("querator: moves started: 1; see querator storages list", 0));
     }
   }
 

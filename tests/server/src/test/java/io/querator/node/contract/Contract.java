@@ -734,7 +734,10 @@ public record Contract(
             "{'lease_timeout':''}",
             "{'lease_timeout':'0'}",
             "{'lease_timeout':'999ns'}")
-        .refuses("lease timeout is invalid; cannot be negative", "{'lease_timeout':'-1m'}", "{'lease_timeout':'-1ns'}")
+        .refuses(
+            "lease timeout is invalid; cannot be negative",
+            "{'lease_timeout':'-1m'}",
+            "{'lease_timeout':'-1ns'}")
         .refuses(
             "expire timeout is invalid; cannot be empty",
             "{'expire_timeout':null}",

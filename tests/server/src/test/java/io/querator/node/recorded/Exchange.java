@@ -15,12 +15,22 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.Base64;
 import java.util.List;
+import java.util.Set;
 
 /// A call, and what the node answered.
 record Exchange(String path, JsonNode request, JsonNode answer) {
   private static final ObjectMapper JSON = new ObjectMapper();
   private static final String LEASE_DEADLINE = "lease_deadline";
   private static final int FIRST_ADDED_NUMBER = 100;
+
+  /// The added fields that have lower numbers, because the original's protocol has them.
+  private static final Set<String> ADDED =
+      Set.of(
+          "querator.PartitionInfo.storageName",
+          "querator.PartitionInfo.state",
+          "querator.QueueInfo.pending",
+          "querator.QueuePartitionStats.unLeased",
+          "querator.QueuePartitionStats.nextLifecycleRun");
 
   /// Makes a call, and keeps only the fields of the answer that every release has.
   ///
@@ -46,7 +56,7 @@ record Exchange(String path, JsonNode request, JsonNode answer) {
       return;
     }
     for (FieldDescriptor field : type.getFields()) {
-      if (field.getNumber() >= FIRST_ADDED_NUMBER) {
+      if (field.getNumber() >= FIRST_ADDED_NUMBER || ADDED.contains(field.getFullName())) {
         message.remove(field.getJsonName());
       } else if (field.getType() == FieldDescriptor.Type.MESSAGE && !field.isMapField()) {
         removeAddedFields(message.path(field.getJsonName()), field.getMessageType());

@@ -60,6 +60,7 @@ class ContractIT {
           "request timeout; the request was not finished in time, try again",
           "request is invalid; the storage refuses its data",
           "invalid queue; there are too many queues",
+          "partitions is invalid; every storage has the affinity 0, raise one with storage/backends.update",
           "partitions is invalid; there are too many partitions");
 
   /// The calls whose follow-ups or parts are checked like the items of a produce request.

@@ -1,11 +1,11 @@
 package io.querator.node.contract.api;
 
-import io.querator.client.message.QueueLeaseResponse;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.protobuf.Message;
 import io.querator.client.Call;
 import io.querator.client.message.QueueInfo;
+import io.querator.client.message.QueueLeaseResponse;
 import io.querator.client.message.QueuesInfoRequest;
 import io.querator.node.contract.Answer;
 import io.querator.node.contract.Contract;

@@ -68,9 +68,9 @@ class QueuesIT {
                 .setExpireTimeout("36h0m0s")
                 .setMaxAttempts(7)
                 .setRequestedPartitions(3)
-                .addPartitions(PartitionInfo.newBuilder().setPartition(0))
-                .addPartitions(PartitionInfo.newBuilder().setPartition(1))
-                .addPartitions(PartitionInfo.newBuilder().setPartition(2))
+                .addPartitions(available(0))
+                .addPartitions(available(1))
+                .addPartitions(available(2))
                 .setNamespace("_system")
                 .build());
     assertThat(Times.instant(info.getCreatedAt()))
@@ -78,8 +78,15 @@ class QueuesIT {
     assertThat(info.getUpdatedAt()).isEqualTo(info.getCreatedAt());
   }
 
+  private static PartitionInfo.Builder available(int partition) {
+    return PartitionInfo.newBuilder()
+        .setPartition(partition)
+        .setStorageName("default")
+        .setState("available");
+  }
+
   @Test
-  void writesPartitionZeroAsAnEmptyObject() {
+  void leavesOutTheNumberOfPartitionZero() {
     TestQueue queue = server.queue(QueueInfo.Builder::clearDeadQueue);
 
     Answer answer = api.json(Call.QUEUES_INFO.path(), "{'queue_name':'" + queue.name() + "'}");
@@ -88,7 +95,7 @@ class QueuesIT {
         .matches(
             "\\{\"queue_name\":\"[^\"]+\",\"created_at\":\"[^\"]+Z\",\"updated_at\":\"[^\"]+Z\","
                 + "\"lease_timeout\":\"1m0s\",\"expire_timeout\":\"24h0m0s\","
-                + "\"requested_partitions\":1,\"partitions\":\\[\\{\\}\\],\"namespace\":\"_system\"\\}");
+                + "\"requested_partitions\":1,\"partitions\":\\[\\{\"storage_name\":\"default\",\"state\":\"available\"\\}\\],\"namespace\":\"_system\"\\}");
   }
 
   @Test
@@ -192,6 +199,7 @@ class QueuesIT {
             .setUpdatedAt(Times.ZERO)
             .addPartitions(PartitionInfo.newBuilder().setPartition(9))
             .setNamespace("not a name")
+            .setRebalanceRefused("ignored")
             .setLeaseTimeout("")
             .setExpireTimeout("0s")
             .setRequestedPartitions(0));

@@ -51,7 +51,7 @@ class StatsIT {
         .setPartition(partition)
         .setAverageAge("0s")
         .setAverageLeasedAge("0s")
-.setNextLifecycleRun("24h0m0s")
+        .setNextLifecycleRun("24h0m0s")
         .build();
   }
 
