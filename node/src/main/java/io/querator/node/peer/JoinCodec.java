@@ -22,6 +22,7 @@ final class JoinCodec {
                 case OUTGOING -> 1;
                 case DEAD_LETTERS -> 2;
                 case PARENTS -> 3;
+                case KEPT -> 4;
               });
 
   private JoinCodec() {}

@@ -122,6 +122,13 @@ public final class JoinSurvey {
           .forEach(queue ->
               queue.partitions().forEach(one -> ask(one, PartSearch.Scope.DEAD_LETTERS, quick)));
     }
+    // The join of a cancelled item records no more results, so only the kept parts have them.
+    if (lacking().stream().anyMatch(one -> one.join.cancelled())) {
+      targets.stream()
+          .filter(queue -> queue.settings().keeping().keeps())
+          .forEach(
+              queue -> queue.partitions().forEach(one -> ask(one, PartSearch.Scope.KEPT, quick)));
+    }
   }
 
   private Set<ServedQueue> targets() {
@@ -176,7 +183,8 @@ public final class JoinSurvey {
     OpenJoin join = search.join;
     List<Long> anchors = join.split().targets().ofParts(join.split().total());
     Map<Long, String> names = new HashMap<>();
-    PartState notFound = join.waits() ? PartState.MISSING : PartState.GONE;
+    PartState notFound =
+        join.waits() ? PartState.MISSING : join.cancelled() ? PartState.CANCELLED : PartState.GONE;
     search
         .open()
         .filter(part -> !search.seen.containsKey(part))

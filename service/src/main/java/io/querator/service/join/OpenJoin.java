@@ -20,7 +20,9 @@ import java.util.stream.Stream;
 ///
 /// @param since when the item has split, or an earlier time
 /// @param waits whether the item still waits for the parts
-public record OpenJoin(JoinAddress address, ItemExtra item, long since, boolean waits) {
+/// @param cancelled whether the item was cancelled before it could continue after the split
+public record OpenJoin(
+    JoinAddress address, ItemExtra item, long since, boolean waits, boolean cancelled) {
   /// @param row an item that has split
   public static OpenJoin of(PartitionSlot slot, ItemHead row, ItemExtra item, boolean waits) {
     long position = requireNonNull(item.chain().split(), "split").join();
@@ -32,7 +34,11 @@ public record OpenJoin(JoinAddress address, ItemExtra item, long since, boolean 
                 .mapToLong(ItemChain.Event::at)
                 .max()
                 .orElse(0);
-    return new OpenJoin(new JoinAddress(slot.queue(), slot.key(), position), item, since, waits);
+    // A split starts the count of attempts again.
+    boolean cancelled =
+        ItemChain.Ending.CANCELLED.equals(item.chain().ending()) && row.attempts() == 0;
+    return new OpenJoin(
+        new JoinAddress(slot.queue(), slot.key(), position), item, since, waits, cancelled);
   }
 
   public ItemChain.Split split() {

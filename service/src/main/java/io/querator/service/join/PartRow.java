@@ -22,6 +22,11 @@ record PartRow(
     if (head.state() == RowState.OUTGOING) {
       return PartState.OUTGOING;
     }
+    if (head.isKept()) {
+      return ItemChain.Ending.CANCELLED.equals(extra.chain().ending())
+          ? PartState.CANCELLED
+          : PartState.GONE;
+    }
     boolean cleared = lease == null && now.marks().isCleared(head);
     JobPhase phase = now.phase(head, extra.chain(), lease);
     if (isDeadLetter()) {

@@ -86,6 +86,7 @@ final class PartScan {
         }
       }
       case DEAD_LETTERS -> scanItems(heads);
+      case KEPT -> scan(heads.placedSince(key, PositionRange.NOT_READY, search.since()));
       case PARENTS -> {
         long[] positions = joins.stream().mapToLong(JoinAddress::position).sorted().toArray();
         rows.read(
@@ -120,13 +121,19 @@ final class PartScan {
       List<ItemHead> candidates =
           page.stream()
               .filter(head -> head.placedAt() >= search.since())
-              .filter(head -> head.isItem() || head.state() == RowState.OUTGOING)
+              .filter(this::isInScope)
               .toList();
       rows.read(
           candidates,
           ItemChain::mayHavePart,
           read -> add(read.stream().filter(this::isWanted).toList()));
     }
+  }
+
+  private boolean isInScope(ItemHead head) {
+    return search.scope() == PartSearch.Scope.KEPT
+        ? head.isKept()
+        : head.isItem() || head.state() == RowState.OUTGOING;
   }
 
   private boolean isWanted(ExtraPages.Row row) {

@@ -19,6 +19,8 @@ public record PartSearch(Scope scope, List<JoinAddress> joins, long since, int r
     /// The items of a queue that has received parts, and its unsent reports.
     ITEMS,
     DEAD_LETTERS,
+    /// The kept records of parts that have ended.
+    KEPT,
     /// The rows of the joins themselves, instead of their parts.
     PARENTS
   }
