@@ -3704,6 +3704,7 @@ paths:
                         version: 1.0.0
                         api: 10.0.0.1:2319
                         peer: 10.0.0.1:2330
+                        reachable: true
                         storage_reachable: true
                         feature_level: 1
                         partitions: 1

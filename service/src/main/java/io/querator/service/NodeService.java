@@ -380,6 +380,11 @@ public final class NodeService implements AutoCloseable {
     clusterFindings.nodeFailsCheckIf(condition);
   }
 
+  /// See [ClusterFindings#isUnreachable].
+  public boolean isUnreachable(NodeId node) {
+    return clusterFindings.isUnreachable(node);
+  }
+
   /// See [ClusterFindings#seeds].
   public SeedStatus seeds() {
     return clusterFindings.seeds();

@@ -103,7 +103,8 @@ public final class ClusterStatus {
     for (JsonNode node : page.path("nodes")) {
       table.row(
           node.path("name").asText(),
-          node.path("state").asText(),
+          // Previous release: its nodes do not report whether a member is reachable.
+          node.path("reachable").asBoolean(true) ? node.path("state").asText() : "unreachable",
           node.path("raft_role").asText(),
           node.path("partitions").asText(),
           node.path("storage_reachable").asBoolean() ? "reachable" : "away",

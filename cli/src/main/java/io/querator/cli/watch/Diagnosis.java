@@ -81,7 +81,10 @@ final class Diagnosis {
     }
     page.path("nodes")
         .forEach(node -> {
-          if (!node.path("storage_reachable").asBoolean()) {
+          // Previous release: its nodes do not report whether a member is reachable.
+          if (!node.path("reachable").asBoolean(true)) {
+            problems.add(node.path("name").asText() + " is unreachable");
+          } else if (!node.path("storage_reachable").asBoolean()) {
             problems.add(node.path("name").asText() + " does not reach the database");
           }
         });

@@ -71,7 +71,7 @@ public final class ClusterPage {
     NodeLoads loads = service.loads();
     long now = member.now();
     for (Member one : view.members()) {
-      ObjectNode node = node(one, member, view);
+      ObjectNode node = node(one, member, view).put("reachable", !service.isUnreachable(one.id()));
       view.exclusion(one, now).ifPresent(failures -> node.set("excluded", excluded(failures, now)));
       NodeLoad load = loads.byNode().get(one.id());
       nodes.add(load == null ? node : node.set("load", load(load, loads)));

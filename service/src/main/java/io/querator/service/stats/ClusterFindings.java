@@ -131,6 +131,12 @@ public final class ClusterFindings {
     return SeedStatus.ledBy(leader, member.seeds(), members, seedReports(), peers::isUnreachable);
   }
 
+  /// Whether this node's last questions to a member have all failed. Without a leader, nobody
+  /// removes such a member from the ownership table.
+  public boolean isUnreachable(NodeId node) {
+    return peers.isUnreachable(node);
+  }
+
   private Map<NodeId, NodeReport.Seed> seedReports() {
     Map<NodeId, NodeReport.Seed> seeds = new HashMap<>(peers.seeds());
     seeds.put(service.member().node(), NodeReport.Seed.of(service.member()));
