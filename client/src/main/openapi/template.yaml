@@ -777,6 +777,7 @@ calls:
       - 400 jitter is invalid; maximum is '8760h0m0s' but '<d>' was requested
       - 400 note is invalid; cannot contain a NUL character
       - 400 note is invalid; cannot be greater than '2000' bytes
+      - 400 dry_run is invalid; cannot be given with 'only_paused'
       - 400 schedule is invalid; a queue may have 1000 schedules of 4 MiB together
       - 400 request is invalid; the storage refuses its data
       - 454 request timeout; the request was not finished in time, try again
@@ -786,7 +787,9 @@ calls:
   /v1/schedules.list:
     tag: schedules
     summary: Lists the schedules of a queue by name.
-    description: Like every listing of items, it shows the payloads and headers in full, including `push-url`.
+    description: |
+      It shows the payloads in full. Without the permission `queue.update`, it shows `...` as the value of `push-url`,
+      of `push-header-NAME`, and of headers whose names suggest a credential.
     requests:
       a-digest: {"queue_name":"email-queue"}
     result: The schedules.

@@ -626,6 +626,7 @@ export interface Schedule {
   missed_at?: string;
   warnings?: string[];
   only_paused?: boolean;
+  dry_run?: boolean;
 }
 
 export interface SchedulesListRequest {

@@ -1300,6 +1300,7 @@ paths:
         - 400 jitter is invalid; maximum is '8760h0m0s' but '<d>' was requested
         - 400 note is invalid; cannot contain a NUL character
         - 400 note is invalid; cannot be greater than '2000' bytes
+        - 400 dry_run is invalid; cannot be given with 'only_paused'
         - 400 schedule is invalid; a queue may have 1000 schedules of 4 MiB together
         - 400 request is invalid; the storage refuses its data
         - 454 request timeout; the request was not finished in time, try again
@@ -1311,7 +1312,9 @@ paths:
       tags: [schedules]
       operationId: schedulesList
       summary: Lists the schedules of a queue by name.
-      description: Like every listing of items, it shows the payloads and headers in full, including `push-url`.
+      description: |
+        It shows the payloads in full. Without the permission `queue.update`, it shows `...` as the value of `push-url`,
+        of `push-header-NAME`, and of headers whose names suggest a credential.
       x-body-max-bytes: 256000
       x-body-max-text: 250.0KiB
       parameters:
@@ -7285,6 +7288,12 @@ components:
           type: boolean
           x-protobuf-name: onlyPaused
           x-protobuf-number: 600
+          x-protobuf-type: bool
+        dry_run:
+          description: Only in requests. Checks the settings and returns them with `next`, but stores nothing. `next` has the times at which the schedule would run if it were not paused.
+          type: boolean
+          x-protobuf-name: dryRun
+          x-protobuf-number: 860
           x-protobuf-type: bool
     SchedulesListRequest:
       type: object

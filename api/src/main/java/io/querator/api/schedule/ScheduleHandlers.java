@@ -30,8 +30,11 @@ import io.querator.service.AdmissionRules;
 import io.querator.service.AdmissionRules.Source;
 import io.querator.service.ServedQueue;
 import io.querator.service.routing.PartitionSlot;
+import io.querator.storage.Micros;
 import io.querator.storage.catalog.QueueRecord;
 import io.querator.storage.state.ScheduleDefinition;
+import io.querator.storage.state.ScheduleProgress;
+import io.querator.storage.state.StoredSchedule;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -56,13 +59,16 @@ public record ScheduleHandlers(
         context -> new SchedulePlanner(this, request -> list(request, context, TIMEOUT)));
     calls
         .on(Call.SCHEDULES_PUT, this::put)
-        .on(Call.SCHEDULES_LIST, (request, context) -> list(request, context, TIMEOUT))
+        .on(Call.SCHEDULES_LIST, this::listForCaller)
         .on(Call.SCHEDULES_DELETE, this::delete)
         .on(Call.SCHEDULES_RUN, this::runWithinQuota, this::run);
   }
 
   private Schedule put(Schedule request, RequestContext context) {
     ServedQueue queue = queues.find(request.getQueueName(), context.access());
+    if (request.getDryRun()) {
+      context.access().markDryRun();
+    }
     if (request.getOnlyPaused()) {
       return setPaused(request, queue, context);
     }
@@ -76,11 +82,20 @@ public record ScheduleHandlers(
         request.toBuilder().setKeepPaused(keepPaused).build(),
         () -> {
           ScheduleChecks.checkZone(definition, () -> find(owner, definition.name()));
+          if (request.getDryRun()) {
+            return preview(queue.name(), definition);
+          }
           return owner
               .ask(new CronRequest.Put(definition, keepPaused))
               .map(stored -> ScheduleMessages.of(queue.name(), stored))
               .orElseThrow(ScheduleHandlers::noRoom);
         });
+  }
+
+  private Schedule preview(String queue, ScheduleDefinition definition) {
+    ScheduleProgress untilNow =
+        ScheduleProgress.NONE.passed(Micros.of(deadlines.calendar().instant()));
+    return ScheduleMessages.of(queue, new StoredSchedule(definition.withPaused(false), untilNow));
   }
 
   private static Optional<ScheduleDefinition> find(OwnerCall owner, String name) {
@@ -92,6 +107,9 @@ public record ScheduleHandlers(
 
   private Schedule setPaused(Schedule request, ServedQueue queue, RequestContext context) {
     context.access().check(Permission.QUEUE_PRODUCE, queue.record().namespace(), queue.name());
+    if (request.getDryRun()) {
+      throw Refusals.invalid("dry_run is invalid; cannot be given with 'only_paused'");
+    }
     String name = ScheduleChecks.name(request.getName());
     OwnerCall owner = new OwnerCall(queue, context, TIMEOUT);
     return owner.route(
@@ -120,6 +138,22 @@ public record ScheduleHandlers(
   static ReplyException noRoom() {
     return Refusals.invalid(
         "schedule is invalid; a queue may have 1000 schedules of 4 MiB together");
+  }
+
+  /// Only a caller who could replace the credentials in a schedule's headers may read them.
+  private SchedulesListResponse listForCaller(
+      SchedulesListRequest request, RequestContext context) {
+    ServedQueue queue = queues.find(request.getQueueName(), context.access());
+    SchedulesListResponse whole = list(request, context, TIMEOUT);
+    if (context.access().may(Permission.QUEUE_UPDATE, queue.record().namespace(), queue.name())) {
+      return whole;
+    }
+    return SchedulesListResponse.newBuilder()
+        .addAllItems(
+            whole.getItemsList().stream()
+                .map(one -> ScheduleMessages.hide(one, _ -> true))
+                .toList())
+        .build();
   }
 
   public SchedulesListResponse list(

@@ -2,10 +2,12 @@ package io.querator.api.schedule;
 
 import com.google.protobuf.ByteString;
 import io.querator.api.field.Timestamps;
+import io.querator.api.plan.Changes;
 import io.querator.api.work.ItemFields;
 import io.querator.client.GoDuration;
 import io.querator.client.message.QueueProduceItem;
 import io.querator.client.message.Schedule;
+import io.querator.client.push.SecretHeaders;
 import io.querator.queue.cron.RunTimes;
 import io.querator.storage.item.ItemContent;
 import io.querator.storage.item.ItemExtra;
@@ -13,7 +15,10 @@ import io.querator.storage.state.ScheduleDefinition;
 import io.querator.storage.state.ScheduleProgress;
 import io.querator.storage.state.StoredSchedule;
 import java.time.Duration;
+import java.util.HashMap;
 import java.util.Locale;
+import java.util.Map;
+import java.util.function.Predicate;
 
 /// Converts a stored schedule to its API message. A client can pass that message to `schedules.put`
 /// unchanged.
@@ -55,6 +60,21 @@ final class ScheduleMessages {
         .setCatchUp(text(definition.catchUp()))
         .setJitter(text(definition.jitter()))
         .setNote(definition.note());
+  }
+
+  static Map<String, String> credentials(Schedule schedule) {
+    Map<String, String> headers = new HashMap<>(schedule.getItem().getHeadersMap());
+    headers.keySet().removeIf(name -> !SecretHeaders.isSecret(name));
+    return headers;
+  }
+
+  /// Replaces the values of those [SecretHeaders] that `names` selects.
+  static Schedule hide(Schedule schedule, Predicate<String> names) {
+    Schedule.Builder hidden = schedule.toBuilder();
+    credentials(schedule).keySet().stream()
+        .filter(names)
+        .forEach(name -> hidden.getItemBuilder().putHeaders(name, Changes.HIDDEN));
+    return hidden.build();
   }
 
   private static String text(Duration time) {

@@ -88,33 +88,21 @@ final class SchedulePlanner implements Planner<Schedule> {
     Schedule after = message(wanted);
     Schedule before = old == null ? Schedule.getDefaultInstance() : message(old);
     Predicate<String> isHidden = name -> isHidden(request, name);
-    if (hide(before, isHidden).equals(hide(after, isHidden))) {
+    if (ScheduleMessages.hide(before, isHidden).equals(ScheduleMessages.hide(after, isHidden))) {
       return Changes.UNCHANGED;
     }
-    if (credentials(after).keySet().stream().anyMatch(isHidden)) {
+    if (ScheduleMessages.credentials(after).keySet().stream().anyMatch(isHidden)) {
       throw Changes.hiddenHeaders();
     }
     if (old == null) {
       return Changes.CREATED;
     }
-    PlannedChange change = Changes.updated(hide(before, _ -> true), hide(after, _ -> true));
-    return credentials(before).equals(credentials(after))
+    PlannedChange change =
+        Changes.updated(
+            ScheduleMessages.hide(before, _ -> true), ScheduleMessages.hide(after, _ -> true));
+    return ScheduleMessages.credentials(before).equals(ScheduleMessages.credentials(after))
         ? change
         : change.toBuilder().addDifferences("item.headers: changed").build();
-  }
-
-  private static Map<String, String> credentials(Schedule schedule) {
-    Map<String, String> headers = new HashMap<>(schedule.getItem().getHeadersMap());
-    headers.keySet().removeIf(name -> !SecretHeaders.isSecret(name));
-    return headers;
-  }
-
-  private static Schedule hide(Schedule schedule, Predicate<String> names) {
-    Schedule.Builder hidden = schedule.toBuilder();
-    credentials(schedule).keySet().stream()
-        .filter(names)
-        .forEach(name -> hidden.getItemBuilder().putHeaders(name, Changes.HIDDEN));
-    return hidden.build();
   }
 
   private void load(String queue) {

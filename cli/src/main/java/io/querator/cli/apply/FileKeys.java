@@ -24,6 +24,7 @@ final class FileKeys {
                   "name",
                   "keep_paused",
                   "only_paused",
+                  "dry_run",
                   "next",
                   "last_at",
                   "last_id",

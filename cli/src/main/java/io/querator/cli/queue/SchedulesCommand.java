@@ -70,13 +70,25 @@ public final class SchedulesCommand extends NodeCommand {
               description = "the payload of each item")
           String text,
       @Mixin ScheduleOptions times,
-      @Mixin ItemOptions item) {
-    store(
+      @Mixin ItemOptions item,
+      @Option(names = "--dry-run", description = "only check the settings, and show the next runs")
+          boolean dryRun) {
+    Schedule.Builder schedule =
         times
             .schedule()
             .setQueueName(queue)
             .setName(name)
-            .setItem(item.item(ByteString.copyFromUtf8(text))));
+            .setItem(item.item(ByteString.copyFromUtf8(text)));
+    if (!dryRun) {
+      store(schedule);
+      return;
+    }
+    Schedule checked = client().putSchedule(schedule.setDryRun(true).build());
+    List<String> runs = checked.getNextList().stream().map(Words::time).toList();
+    output()
+        .done(
+            name + " would run at " + String.join(", ", runs),
+            Json.of(checked).put("dry_run", true));
   }
 
   @Command(description = "pause a schedule, so that it adds no items")

@@ -14,6 +14,9 @@ record ScheduleContract(Contract contract) {
                 "schedule does not exist; no such schedule named 'other'",
                 "{'name':'other','only_paused':true}")
             .refuses(
+                "dry_run is invalid; cannot be given with 'only_paused'",
+                "{'dry_run':true,'only_paused':true}")
+            .refuses(
                 "schedule is invalid; give either 'cron', such as '30 2 * * *', or 'every', such as '5m'",
                 "{'cron':null}",
                 "{'cron':'@daily','every':'1h'}");

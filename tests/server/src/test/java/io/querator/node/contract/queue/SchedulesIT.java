@@ -42,6 +42,29 @@ final class SchedulesIT {
   }
 
   @Test
+  void returnsTheNextRunsOfADryRunAndStoresNothing() {
+    TestQueue queue = server.queue();
+    Schedule.Builder schedule =
+        Schedule.newBuilder()
+            .setQueueName(queue.name())
+            .setName("leap")
+            .setCron("0 9 29 2 *")
+            .setTimeZone("Asia/Tokyo");
+
+    Schedule checked = api.ok(Call.SCHEDULES_PUT, schedule.clone().setDryRun(true));
+
+    assertThat(
+            api.ok(
+                    Call.SCHEDULES_LIST,
+                    SchedulesListRequest.newBuilder().setQueueName(queue.name()))
+                .getItemsList())
+        .isEmpty();
+    assertThat(checked.getNextList()).hasSize(10);
+    assertThat(checked).isEqualTo(api.ok(Call.SCHEDULES_PUT, schedule));
+    queue.delete();
+  }
+
+  @Test
   void producesItsItemWithTheScheduleNameAndDueTime() {
     TestQueue queue = server.queue(info -> info.setRequestedPartitions(3));
     QueueProduceItem item =
