@@ -297,6 +297,8 @@ export interface DeadOverviewResponse {
   groups?: DeadGroup[];
   redrives?: Redrive[];
   queues?: number;
+  hidden?: boolean;
+  incomplete?: boolean;
 }
 
 export interface DeadQueue {
@@ -833,6 +835,10 @@ export interface QueueOverview {
   exclusive?: ExclusiveCounts;
   cancelled?: number;
   blocked_groups?: number;
+  uncounted?: number;
+  dead_hidden?: boolean;
+  dead_incomplete?: boolean;
+  is_dead_queue?: boolean;
 }
 
 export interface ExclusiveCounts {

@@ -5712,6 +5712,18 @@ components:
           x-protobuf-name: queues
           x-protobuf-number: 4
           x-protobuf-type: int32
+        hidden:
+          description: Some of those queues have a dead-letter queue that the caller may not read.
+          type: boolean
+          x-protobuf-name: hidden
+          x-protobuf-number: 860
+          x-protobuf-type: bool
+        incomplete:
+          description: Some partitions of the dead-letter queues are unavailable or still being counted, so items may be missing.
+          type: boolean
+          x-protobuf-name: incomplete
+          x-protobuf-number: 861
+          x-protobuf-type: bool
     DeadQueue:
       type: object
       x-protobuf-message: querator.DeadQueue
@@ -7031,7 +7043,7 @@ components:
       required: [code, text]
       properties:
         code:
-          description: One of `paused`, `storage_away`, `not_served`, `counting`, `no_consumer`, `busy`, `leased`, `failing`, `retrying`, `scheduled`, `dying` (moving to the dead-letter queue), `no_items`, `draining`, `schedule_missed`, `schedule_skipped`, `queue_limit`, `tenant_paused`, `tenant_limit`, `group`, `too_many_holds`, `held_back`, `outbox_held` and `outbox_refused`. For callers with the permission `system.health`, it can be the `kind` of a finding about the queue. If the dead-letter queue has items, the last reason is `dead_letters`. If workers keep releasing the same items, it can be `given_back`. The records of the SDKs give `unreadable`, `steps_failing`, `step_failed`, `step_response`, `step_continued` and `step_unreached`. While a node is short of memory, it can be `waiting_for_memory`. If a node has the setting `hold`, it can be `on_hold`. After a release with `hold`, it can be `deliveries_held`. With `strict_order`, it can be `group_blocked`. With push delivery, it can be `endpoint_resting`, `endpoint_failing`, `in_flight`, `push_stalled` or `not_pushed`. Other work without progress has `subscription_stalled`, `transfer_stalled` or `outbox_stalled`. With `keep`, it can be `topic`, `behind`, `subscription_paused`, `subscription_ended` or `subscription_suspect`. If a subscription waits for a queue that has no workers, it can be `source_not_topic`. With workflows, it can be `waiting_for_parts`, `waiting_for_signal`, `sleeping`, `join_blocked` or `schedule_blocked`. For an item, it can also be `waiting`, `redriven`, `gone`, `completed`, `died`, `cancelling`, `cancelled`, `was_redriven`, `split` (waiting for parts), `parts`, or the `obstacle` of a part. Later versions may add codes.
+          description: One of `paused`, `storage_away`, `not_served`, `counting`, `no_consumer`, `busy`, `leased`, `failing`, `retrying`, `scheduled`, `dying` (moving to the dead-letter queue), `no_items`, `draining`, `schedule_missed`, `schedule_skipped`, `queue_limit`, `tenant_paused`, `tenant_limit`, `group`, `too_many_holds`, `held_back`, `outbox_held` and `outbox_refused`. For callers with the permission `system.health`, it can be the `kind` of a finding about the queue. If the dead-letter queue has items, the last reason is `dead_letters`. If workers keep releasing the same items, it can be `given_back`. A dead-letter queue has `dead_queue` in place of `no_consumer`. The records of the SDKs give `unreadable`, `steps_failing`, `step_failed`, `step_response`, `step_continued` and `step_unreached`. While a node is short of memory, it can be `waiting_for_memory`. If a node has the setting `hold`, it can be `on_hold`. After a release with `hold`, it can be `deliveries_held`. With `strict_order`, it can be `group_blocked`. With push delivery, it can be `endpoint_resting`, `endpoint_failing`, `in_flight`, `push_stalled` or `not_pushed`. Other work without progress has `subscription_stalled`, `transfer_stalled` or `outbox_stalled`. With `keep`, it can be `topic`, `behind`, `subscription_paused`, `subscription_ended` or `subscription_suspect`. If a subscription waits for a queue that has no workers, it can be `source_not_topic`. With workflows, it can be `waiting_for_parts`, `waiting_for_signal`, `sleeping`, `join_blocked` or `schedule_blocked`. For an item, it can also be `waiting`, `redriven`, `gone`, `completed`, `died`, `cancelling`, `cancelled`, `was_redriven`, `split` (waiting for parts), `parts`, or the `obstacle` of a part. Later versions may add codes.
           type: string
           x-protobuf-name: code
           x-protobuf-number: 1
@@ -8280,7 +8292,7 @@ components:
           x-protobuf-number: 18
           x-protobuf-type: int32
         waited:
-          description: How many items were waiting at the end of each step of `produced`.
+          description: How many items were waiting at the end of each step of `produced`. The totals leave out dead-letter queues.
           type: array
           items: {type: integer, format: int32}
           x-protobuf-name: waited
@@ -8387,6 +8399,31 @@ components:
           x-protobuf-name: blockedGroups
           x-protobuf-number: 700
           x-protobuf-type: int32
+        uncounted:
+          description: The partitions whose items may be missing from the counts, because they are unavailable or still being counted.
+          type: integer
+          format: int32
+          x-protobuf-name: uncounted
+          x-protobuf-number: 860
+          x-protobuf-type: int32
+        dead_hidden:
+          description: The caller may not read the dead-letter queue, so `dead` leaves out its items.
+          type: boolean
+          x-protobuf-name: deadHidden
+          x-protobuf-number: 861
+          x-protobuf-type: bool
+        dead_incomplete:
+          description: The dead-letter queue has `uncounted` partitions, so `dead` may be too low.
+          type: boolean
+          x-protobuf-name: deadIncomplete
+          x-protobuf-number: 862
+          x-protobuf-type: bool
+        is_dead_queue:
+          description: This queue is itself a dead-letter queue, so its waiting items are dead letters.
+          type: boolean
+          x-protobuf-name: isDeadQueue
+          x-protobuf-number: 863
+          x-protobuf-type: bool
     ExclusiveCounts:
       description: Counts for a display that shows dead items, and items that wait within a workflow, separately.
       type: object

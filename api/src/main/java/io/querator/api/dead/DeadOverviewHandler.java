@@ -1,5 +1,6 @@
 package io.querator.api.dead;
 
+import io.querator.api.CallAccess;
 import io.querator.api.CallHandler;
 import io.querator.api.QueueLookup;
 import io.querator.api.Refusals;
@@ -28,7 +29,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.function.Predicate;
-import java.util.stream.Collectors;
 
 /// Handles `dead.overview`.
 final class DeadOverviewHandler implements CallHandler<DeadOverviewRequest, DeadOverviewResponse> {
@@ -39,6 +39,7 @@ final class DeadOverviewHandler implements CallHandler<DeadOverviewRequest, Dead
   private final QueueLookup queues;
   private final Deadlines deadlines;
   private final RedrivesHandler redrives;
+  private final DeadLetterQueues deadQueues;
   private final PartitionCall<DeadOverviewRequest, DeadOverviewResponse> partition;
 
   DeadOverviewHandler(
@@ -51,6 +52,7 @@ final class DeadOverviewHandler implements CallHandler<DeadOverviewRequest, Dead
     this.queues = queues;
     this.deadlines = deadlines;
     this.redrives = redrives;
+    deadQueues = new DeadLetterQueues(queues, deadlines, routes);
     partition =
         routes.onPartitions(Call.DEAD_OVERVIEW, DeadOverviewRequest::getDeadQueue, this::groupsIn);
   }
@@ -64,6 +66,10 @@ final class DeadOverviewHandler implements CallHandler<DeadOverviewRequest, Dead
   private record Dead(ServedQueue queue, QueueStats stats) {
     int items() {
       return Math.clamp(stats.waiting() + stats.leased() + stats.scheduled(), 0, Integer.MAX_VALUE);
+    }
+
+    boolean isIncomplete() {
+      return stats.uncounted(queue.partitions().size()) > 0;
     }
 
     DeadQueue message() {
@@ -80,8 +86,15 @@ final class DeadOverviewHandler implements CallHandler<DeadOverviewRequest, Dead
     String name = request.getDeadQueue();
     queues.checkLoaded();
     Collection<ServedQueue> shown = queues.shown(context.access());
+    List<Dead> all =
+        name.isEmpty()
+            ? deadAmong(shown, context)
+            : List.of(named(queues.find(name, context.access())));
     List<Dead> dead =
-        fullest(name.isEmpty() ? deadAmong(shown) : List.of(queues.find(name, context.access())));
+        all.stream()
+            .filter(one -> one.items() > 0)
+            .sorted(Comparator.comparingInt(Dead::items).reversed())
+            .toList();
     DeadGroups groups = new DeadGroups(request.getByCause());
     if (request.getGrouped()) {
       dead.stream()
@@ -95,26 +108,29 @@ final class DeadOverviewHandler implements CallHandler<DeadOverviewRequest, Dead
         .addAllGroups(groups.largest())
         .addAllRedrives(redrives.handle(latest, context).getItemsList())
         .setQueues(shown.size())
+        .setHidden(
+            name.isEmpty() && shown.stream().anyMatch(one -> hidesDeadQueue(one, context.access())))
+        .setIncomplete(all.stream().anyMatch(Dead::isIncomplete))
         .build();
   }
 
-  private static List<ServedQueue> deadAmong(Collection<ServedQueue> all) {
-    Set<String> names =
-        all.stream()
-            .map(queue -> queue.record().definition().deadQueue())
-            .collect(Collectors.toSet());
-    return all.stream().filter(queue -> names.contains(queue.name())).toList();
-  }
-
-  /// Returns the queues that have items, sorted by descending number of items.
-  private List<Dead> fullest(List<ServedQueue> wanted) {
-    Map<String, QueueStats> stats = service.stats().all(wanted).queues();
-    return wanted.stream()
+  private List<Dead> deadAmong(Collection<ServedQueue> shown, RequestContext context) {
+    Map<String, QueueStats> stats = service.stats().all(shown).queues();
+    Set<String> names = deadQueues.among(shown, stats, context);
+    return shown.stream()
+        .filter(queue -> names.contains(queue.name()))
         .map(queue ->
             new Dead(queue, stats.getOrDefault(queue.name(), QueueStats.none(queue.name()))))
-        .filter(one -> one.items() > 0)
-        .sorted(Comparator.comparingInt(Dead::items).reversed())
         .toList();
+  }
+
+  private Dead named(ServedQueue queue) {
+    return new Dead(queue, service.stats().of(queue));
+  }
+
+  private boolean hidesDeadQueue(ServedQueue queue, CallAccess access) {
+    ServedQueue dead = queues.queues().find(queue.record().definition().deadQueue());
+    return dead != null && !access.may(dead.record().namespace(), dead.name());
   }
 
   private List<DeadGroup> groups(Dead dead, boolean byCause, RequestContext context) {

@@ -4,6 +4,7 @@ import io.querator.api.CallHandlers;
 import io.querator.api.QueueLookup;
 import io.querator.api.checkpoint.JobRecordsReader;
 import io.querator.api.checkpoint.RecentGiveBacks;
+import io.querator.api.dead.DeadLetterQueues;
 import io.querator.api.field.Deadlines;
 import io.querator.api.item.FindItemHandler;
 import io.querator.api.item.SearchItemsHandler;
@@ -47,6 +48,7 @@ public final class DiagnoseCalls {
     GiveBackReports giveBacks = new GiveBackReports(service, routes, recent);
     JobRecordsReader records = new JobRecordsReader(service, routes);
     Lineups lineups = new Lineups(service, routes.onNodes(Call.QUEUE_EXPLAIN, Lineups.TIMEOUT));
+    DeadLetterQueues dead = new DeadLetterQueues(queues, deadlines, routes);
     ExplainHandler explain =
         new ExplainHandler(
             service,
@@ -68,7 +70,8 @@ public final class DiagnoseCalls {
                     queues, deadlines, routes, service.stats(), ExplainHandler::overview),
                 records),
             records,
-            giveBacks);
+            giveBacks,
+            dead);
     FailuresHandler failures =
         new FailuresHandler(service, queues, deadlines, routes, FAILURES_TIMEOUT);
 
@@ -77,7 +80,8 @@ public final class DiagnoseCalls {
         .on(Call.QUEUE_FAILURES, failures, failures.part())
         .on(
             Call.QUEUES_OVERVIEW,
-            new OverviewHandler(service, queues, summaries, lineups, outboxes, pushes, giveBacks),
+            new OverviewHandler(
+                service, queues, summaries, lineups, outboxes, pushes, giveBacks, dead),
             (request, _) ->
                 request.equals(GiveBackReports.REQUEST)
                     ? giveBacks.summariesHere()

@@ -8,6 +8,7 @@ import io.querator.api.ReplyException;
 import io.querator.api.RequestContext;
 import io.querator.api.checkpoint.JobRecords;
 import io.querator.api.checkpoint.JobRecordsReader;
+import io.querator.api.dead.DeadLetterQueues;
 import io.querator.api.outbox.OutboxReports;
 import io.querator.api.queue.QueueInfos;
 import io.querator.client.ReplyCode;
@@ -27,7 +28,6 @@ import io.querator.service.stats.QueueStats;
 import io.querator.service.stats.WorkHistory;
 import io.querator.storage.Micros;
 import io.querator.storage.catalog.PushTarget;
-import java.util.Collection;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -58,7 +58,8 @@ public record ExplainHandler(
     DeadItemReasons deadItems,
     WorkerReasons workers,
     JobRecordsReader records,
-    GiveBackReports giveBacks)
+    GiveBackReports giveBacks,
+    DeadLetterQueues deadQueues)
     implements CallHandler<QueueExplainRequest, QueueExplainResponse> {
   private static final FailuresHandler.Size FAILURES = new FailuresHandler.Size(1_000, 5);
 
@@ -94,9 +95,11 @@ public record ExplainHandler(
     List<QueueReason> givenBack = giveBacks.of(queue, condition.stats(), context);
     answer.addAllReasons(givenBack);
     Set<String> resting = PushReports.isUrlResting(queue, pushed) ? Set.of(queue.name()) : Set.of();
+    Set<String> dead =
+        deadQueues.among(List.of(queue), Map.of(queue.name(), condition.stats()), context);
     new QueueDetails(queue, condition, service.router(), service.member().node())
         .write(
-            lines(queues, queue, condition.stats(), context.access())
+            lines(queues, queue, condition.stats(), dead, context.access())
                 .withResting(resting)
                 .withGiveBacks(Map.of(queue.name(), GiveBackReports.Summary.of(givenBack))),
             answer);
@@ -117,6 +120,7 @@ public record ExplainHandler(
     }
     workers.writeForQueue(answer, queue, condition, context);
     DeadItemReasons.ofDeadLetters(answer.getFigures()).ifPresent(answer::addReasons);
+    DeadLetterAdvice.write(answer);
     CommandAdvice.write(answer);
     return answer.build();
   }
@@ -141,25 +145,24 @@ public record ExplainHandler(
   /// Returns the overview line of one queue.
   public static QueueOverview overview(
       QueueLookup queues, ServedQueue queue, QueueStats known, CallAccess access) {
-    return lines(queues, queue, known, access).line(queue).build();
+    Set<String> dead = queues.queues().isDeadQueue(queue.name()) ? Set.of(queue.name()) : Set.of();
+    return lines(queues, queue, known, dead, access).line(queue).build();
   }
 
   /// Prepares the overview line of one queue. This also reads the statistics of its dead-letter
   /// queue, because the line includes the number of dead items.
-  static OverviewLines lines(
-      QueueLookup queues, ServedQueue queue, QueueStats known, CallAccess access) {
-    NodeService service = queues.service();
-    Collection<ServedQueue> shown = queues.shown(access);
-    String deadQueue = queue.record().definition().deadQueue();
+  private static OverviewLines lines(
+      QueueLookup queues,
+      ServedQueue queue,
+      QueueStats known,
+      Set<String> deadQueues,
+      CallAccess access) {
     Map<String, QueueStats> stats = new HashMap<>(Map.of(queue.name(), known));
-    shown.stream()
-        .filter(one -> one.name().equals(deadQueue))
-        .forEach(one -> stats.put(deadQueue, service.stats().of(one)));
-    return OverviewLines.of(
-        shown,
-        stats,
-        new UnservedPartitions(service.member()),
-        Micros.of(service.calendar().instant()));
+    ServedQueue dead = queues.queues().find(queue.record().definition().deadQueue());
+    if (dead != null && access.may(dead.record().namespace(), dead.name())) {
+      stats.put(dead.name(), queues.service().stats().of(dead));
+    }
+    return OverviewLines.of(queues, stats, deadQueues);
   }
 
   private static QueueExplainResponse.Builder answer(ServedQueue queue, String answer) {
@@ -198,6 +201,7 @@ public record ExplainHandler(
       WorkerReasons.writeIfGivenBack(answer, queue, stored.orElseGet(JobRecords::new));
     }
     parts.write(answer, context);
+    DeadLetterAdvice.write(answer);
     CommandAdvice.write(answer);
     JobReasons.ofRedrive(job, Micros.of(service.calendar().instant()))
         .ifPresent(answer::addReasons);

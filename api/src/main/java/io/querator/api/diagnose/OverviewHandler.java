@@ -3,6 +3,7 @@ package io.querator.api.diagnose;
 import io.querator.api.CallHandler;
 import io.querator.api.QueueLookup;
 import io.querator.api.RequestContext;
+import io.querator.api.dead.DeadLetterQueues;
 import io.querator.api.outbox.OutboxReports;
 import io.querator.api.queue.ListQueuesHandler;
 import io.querator.client.message.QueueFailures;
@@ -15,7 +16,6 @@ import io.querator.service.Queues;
 import io.querator.service.ServedQueue;
 import io.querator.service.stats.ClusterStats;
 import io.querator.service.stats.QueueStats;
-import io.querator.storage.Micros;
 import io.querator.storage.Parallel;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -32,7 +32,8 @@ record OverviewHandler(
     Lineups lineups,
     OutboxReports outboxes,
     PushReports pushes,
-    GiveBackReports giveBacks)
+    GiveBackReports giveBacks,
+    DeadLetterQueues deadQueues)
     implements CallHandler<QueuesOverviewRequest, QueuesOverviewResponse> {
   private static final int WITH_FAILURES_MAX = 3;
   private static final FailuresHandler.Size FAILURES = new FailuresHandler.Size(200, 0);
@@ -47,11 +48,7 @@ record OverviewHandler(
     Collection<ServedQueue> served = queues.shown(context.access());
     ClusterStats.All stats = service.stats().all(served);
     OverviewLines counted =
-        OverviewLines.of(
-            served,
-            stats.queues(),
-            new UnservedPartitions(service.member()),
-            Micros.of(service.calendar().instant()));
+        OverviewLines.of(queues, stats.queues(), deadQueues.among(served, stats.queues(), context));
     OverviewLines lines =
         counted
             .withResting(pushes.resting(served, context))

@@ -1,33 +1,36 @@
 package io.querator.api.diagnose;
 
+import io.querator.api.QueueLookup;
 import io.querator.api.diagnose.Notice.Subject;
 import io.querator.api.queue.QueueInfos;
 import io.querator.client.message.ExclusiveCounts;
 import io.querator.client.message.QueueOverview;
 import io.querator.queue.suspend.SuspendedStats;
+import io.querator.service.Queues;
 import io.querator.service.ServedQueue;
 import io.querator.service.stats.PartitionReport;
 import io.querator.service.stats.QueueStats;
 import io.querator.service.stats.RecentWork;
 import io.querator.service.stats.RecentWork.Kind;
+import io.querator.storage.Micros;
 import io.querator.storage.catalog.QueueDefinition;
 import io.querator.storage.catalog.QueueDefinition.Pause;
-import java.util.Collection;
 import java.util.Collections;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.function.Consumer;
-import java.util.stream.Collectors;
 
 /// Builds the line of each queue in an overview. An instance is used for one request.
 ///
-/// @param stats the statistics of all queues, by name
-/// @param deadQueues the names of the queues that are used as dead-letter queues
+/// @param stats by name, the statistics of the queues and of their dead-letter queues, as far as
+///   the caller may see them
+/// @param deadQueues the names of those that are dead-letter queues
 /// @param now microseconds since 1970
 /// @param resting the names of the queues whose push `url` is resting
 public record OverviewLines(
+    Queues all,
     Map<String, QueueStats> stats,
     Set<String> deadQueues,
     UnservedPartitions unserved,
@@ -42,23 +45,23 @@ public record OverviewLines(
           .getWaitedList();
 
   static OverviewLines of(
-      Collection<ServedQueue> queues,
-      Map<String, QueueStats> stats,
-      UnservedPartitions unserved,
-      long now) {
-    Set<String> deadQueues =
-        queues.stream()
-            .map(queue -> queue.record().definition().deadQueue())
-            .collect(Collectors.toSet());
-    return new OverviewLines(stats, deadQueues, unserved, now, Set.of(), Map.of());
+      QueueLookup queues, Map<String, QueueStats> stats, Set<String> deadQueues) {
+    return new OverviewLines(
+        queues.queues(),
+        stats,
+        deadQueues,
+        new UnservedPartitions(queues.service().member()),
+        Micros.of(queues.service().calendar().instant()),
+        Set.of(),
+        Map.of());
   }
 
   OverviewLines withResting(Set<String> names) {
-    return new OverviewLines(stats, deadQueues, unserved, now, names, giveBacks);
+    return new OverviewLines(all, stats, deadQueues, unserved, now, names, giveBacks);
   }
 
   OverviewLines withGiveBacks(Map<String, GiveBackReports.Summary> byQueue) {
-    return new OverviewLines(stats, deadQueues, unserved, now, resting, byQueue);
+    return new OverviewLines(all, stats, deadQueues, unserved, now, resting, byQueue);
   }
 
   QueueStats stats(String queue) {
@@ -91,9 +94,17 @@ public record OverviewLines(
     if (!pause.equals(Pause.NONE)) {
       line.setPaused(QueueInfos.paused(pause));
     }
+    ServedQueue deadQueue = all.find(definition.deadQueue());
+    if (deadQueue != null && stats.containsKey(deadQueue.name())) {
+      line.setDead(items(deadQueue.name()))
+          .setDeadIncomplete(stats(deadQueue.name()).uncounted(deadQueue.partitions().size()) > 0);
+    } else if (deadQueue != null) {
+      line.setDeadHidden(true);
+    }
     return line.setNotServed(notServed)
-        .setDeadQueue(definition.deadQueue())
-        .setDead(definition.deadQueue().isEmpty() ? 0 : items(definition.deadQueue()));
+        .setUncounted(known.uncounted(queue.partitions().size()))
+        .setIsDeadQueue(dead)
+        .setDeadQueue(definition.deadQueue());
   }
 
   private static void addSuspended(QueueOverview.Builder line, SuspendedStats suspended) {
@@ -187,17 +198,19 @@ public record OverviewLines(
   QueueOverview sum(List<QueueOverview.Builder> lines) {
     Set<Long> consumers = new HashSet<>();
     stats.values().forEach(one -> consumers.addAll(one.consumers()));
-    RecentWork recent = RecentWork.sum(stats.values().stream().map(QueueStats::recent).toList());
-    QueueStats all = new QueueStats("", List.of(), 0, consumers, recent);
-    QueueOverview.Builder total = numbers(all);
+    List<QueueStats> live =
+        stats.values().stream().filter(one -> !deadQueues.contains(one.queue())).toList();
+    RecentWork ofAll = RecentWork.sum(stats.values().stream().map(QueueStats::recent).toList());
+    RecentWork ofLive = RecentWork.sum(live.stream().map(QueueStats::recent).toList());
+    RecentWork recent =
+        RecentWork.of(kind -> (kind == Kind.WAITING ? ofLive : ofAll).points(kind).toArray());
+    QueueOverview.Builder total = numbers(new QueueStats("", List.of(), 0, consumers, recent));
     SuspendedStats suspended =
         stats.values().stream()
             .map(one -> one.chains().suspended())
             .reduce(SuspendedStats.NONE, SuspendedStats::plus);
     addSuspended(total, suspended);
     if (suspended.counts().total() > 0 || deadQueues.stream().anyMatch(name -> items(name) > 0)) {
-      List<QueueStats> live =
-          stats.values().stream().filter(one -> !deadQueues.contains(one.queue())).toList();
       ExclusiveCounts counts =
           exclusive(live.stream().flatMap(one -> one.partitions().stream()).toList());
       double oldest = live.stream().mapToDouble(one -> one.oldestSeconds(now)).max().orElse(0);
@@ -220,6 +233,10 @@ public record OverviewLines(
                 clamped(lines.stream().mapToLong(QueueOverview.Builder::getCancelled).sum()))
             .setKept(clamped(lines.stream().mapToLong(QueueOverview.Builder::getKept).sum()))
             .setDead(clamped(deadQueues.stream().mapToLong(this::items).sum()))
+            .setDeadHidden(lines.stream().anyMatch(QueueOverview.Builder::getDeadHidden))
+            .setDeadIncomplete(
+                lines.stream().anyMatch(one -> one.getIsDeadQueue() && one.getUncounted() > 0))
+            .setUncounted(lines.stream().mapToInt(QueueOverview.Builder::getUncounted).sum())
             .setPartitions(lines.stream().mapToInt(QueueOverview.Builder::getPartitions).sum())
             .setNotServed(lines.stream().mapToInt(QueueOverview.Builder::getNotServed).sum())
             .setOldestSeconds(

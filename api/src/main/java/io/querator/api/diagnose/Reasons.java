@@ -36,6 +36,8 @@ record Reasons(QueueCondition queue, List<QueueReason> heldBack) {
   static final String NO_ITEMS = "no_items";
   static final String DELIVERIES_HELD = "deliveries_held";
 
+  static final String NOBODY_ASKS = "Items are ready, but no consumer asks for them.";
+
   static QueueReason reason(String code, long count, String text, String advice) {
     return QueueReason.newBuilder()
         .setCode(code)
@@ -84,7 +86,7 @@ record Reasons(QueueCondition queue, List<QueueReason> heldBack) {
       return "Items are being delivered.";
     }
     return queue.holders().isEmpty()
-        ? "Items are ready, but no consumer asks for them."
+        ? NOBODY_ASKS
         : "Items are ready, but the consumers are busy with what they have.";
   }
 

@@ -158,6 +158,11 @@ public final class CheckCommand extends NodeCommand {
   public Integer call() {
     QueueOverview figures =
         withoutIgnoredNotices(QueueList.explained(client(), queue).getFigures());
+    if (!dead.isEmpty() && figures.getDeadHidden()) {
+      throw new CommandFailure(
+          ExitStatus.FAILED,
+          "--dead needs a key that may read the dead-letter queue " + figures.getDeadQueue());
+    }
     List<Measure> measures =
         new ArrayList<>(
             List.of(

@@ -46,6 +46,7 @@ record TopFrame(QueuesOverviewResponse overview, List<Notice> notices) {
                 + QueueList.workflowCounts(all).stream()
                     .map(text -> text + ", ")
                     .collect(Collectors.joining())
+                + (all.getDeadHidden() || all.getDeadIncomplete() ? "at least " : "")
                 + all.getDead()
                 + " dead; "
                 + Words.rate(all.getInRate())
@@ -76,6 +77,9 @@ record TopFrame(QueuesOverviewResponse overview, List<Notice> notices) {
   }
 
   private String summary() {
+    if (notices.isEmpty() && overview.getAll().getDeadHidden()) {
+      return "No notices, but your key cannot read all dead-letter queues";
+    }
     return Notice.summary(notices, overview.getAll().getBlockedJoins());
   }
 

@@ -91,6 +91,12 @@ public record QueueStats(
     return known.stalled();
   }
 
+  /// Returns how many of the queue's partitions have not reported a current and complete count.
+  public int uncounted(int partitionCount) {
+    long counted = partitions().stream().filter(one -> one.isComplete() && !one.stalled()).count();
+    return (int) Math.max(0, partitionCount - counted);
+  }
+
   public long waiting() {
     return known.waiting();
   }

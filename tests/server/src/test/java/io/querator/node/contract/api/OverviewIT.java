@@ -4,8 +4,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import io.querator.client.Call;
+import io.querator.client.message.QueueExplainRequest;
 import io.querator.client.message.QueueOverview;
 import io.querator.client.message.QueuePauseRequest;
+import io.querator.client.message.QueueReason;
 import io.querator.client.message.QueuesOverviewRequest;
 import io.querator.client.message.QueuesOverviewResponse;
 import io.querator.node.contract.SharedServer;
@@ -80,6 +82,31 @@ class OverviewIT {
           assertThat(later.getProducedList().stream().mapToInt(count -> count).sum()).isEqualTo(3);
           assertThat(later.getInRate()).isEqualTo(3 / 60.0);
         });
+  }
+
+  @Test
+  void recognizesDeadLettersAfterTheirQueueWasDeleted() {
+    TestQueue dead = server.queue();
+    TestQueue queue = server.queue(info -> info.setDeadQueue(dead.name()));
+    TestQueue ordinary = server.queue();
+    ordinary.produce("b");
+    queue.produce("a");
+    queue.retry(TestQueue.retried(queue.leaseOne().getId()).setDead(true));
+    await().atMost(Duration.ofSeconds(30)).until(() -> dead.total() == 1);
+
+    queue.delete();
+
+    await()
+        .atMost(Duration.ofSeconds(30))
+        .until(() -> overview(dead.name(), "", "", 0).getItems(0).getIsDeadQueue());
+    assertThat(overview(ordinary.name(), "", "", 0).getItems(0).getIsDeadQueue()).isFalse();
+    assertThat(
+            server
+                .api()
+                .ok(Call.QUEUE_EXPLAIN, QueueExplainRequest.newBuilder().setQueueName(dead.name()))
+                .getReasonsList())
+        .extracting(QueueReason::getCode)
+        .containsExactly("dead_queue");
   }
 
   @Test

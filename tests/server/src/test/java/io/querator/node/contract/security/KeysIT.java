@@ -12,10 +12,14 @@ import io.querator.client.message.APIKeyCreateResponse;
 import io.querator.client.message.APIKeysDeleteRequest;
 import io.querator.client.message.APIKeysListRequest;
 import io.querator.client.message.QueuesListRequest;
+import io.querator.client.message.QueuesOverviewRequest;
+import io.querator.client.message.Schedule;
+import io.querator.client.message.SchedulesListRequest;
 import io.querator.node.NodeProcess;
 import io.querator.node.contract.Answer;
 import io.querator.node.contract.ApiClient;
 import io.querator.node.contract.TestCluster;
+import io.querator.node.contract.TestQueue;
 import io.querator.node.contract.TestServer;
 import io.querator.storage.Async;
 import io.querator.storage.CutProxy;
@@ -71,6 +75,44 @@ class KeysIT {
     try (Connection connection = server.database().connect();
         Statement statement = connection.createStatement()) {
       statement.execute("UPDATE querator.schema_version SET oldest_reader = 1");
+    }
+  }
+
+  @Test
+  void hidesSecretHeadersAndDeadLettersFromAKeyThatMayOnlyLookAtOneQueue() {
+    try (TestServer server = TestServer.start("--access-mode=keys")) {
+      TestQueue dead = server.queue();
+      TestQueue queue = server.queue(info -> info.setDeadQueue(dead.name()));
+      Map<String, String> headers =
+          Map.of("push-url", "https://hooks.example/hush", "push-header-x", "hush", "region", "eu");
+      Schedule.Builder schedule =
+          Schedule.newBuilder().setQueueName(queue.name()).setName("hook").setCron("@yearly");
+      schedule.getItemBuilder().putAllHeaders(headers);
+      server.api().ok(Call.SCHEDULES_PUT, schedule);
+      var list = SchedulesListRequest.newBuilder().setQueueName(queue.name());
+      var key =
+          APIKeyCreateRequest.newBuilder().addPermissions("queue.stats").addQueues(queue.name());
+
+      try (QueratorClient viewer =
+          client(server, server.api().ok(Call.APIKEYS_CREATE, key).getKey())) {
+        assertThat(viewer.schedules(list.build()).getItems(0).getItem().getHeadersMap())
+            .isEqualTo(Map.of("push-url", "...", "push-header-x", "...", "region", "eu"));
+        assertThat(
+                viewer
+                    .overview(QueuesOverviewRequest.getDefaultInstance())
+                    .getAll()
+                    .getDeadHidden())
+            .isTrue();
+      }
+      assertThat(server.api().ok(Call.SCHEDULES_LIST, list).getItems(0).getItem().getHeadersMap())
+          .isEqualTo(headers);
+      assertThat(
+              server
+                  .api()
+                  .ok(Call.QUEUES_OVERVIEW, QueuesOverviewRequest.newBuilder())
+                  .getAll()
+                  .getDeadHidden())
+          .isFalse();
     }
   }
 
