@@ -38,6 +38,8 @@ export interface Member {
   raft_role: string;
   version: string;
   api: string;
+  /** Previous release: its nodes leave this out. */
+  reachable?: boolean;
   storage_reachable: boolean;
   partitions: number;
   load?: Load;

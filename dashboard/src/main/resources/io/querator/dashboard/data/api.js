@@ -26,7 +26,14 @@ export const warnings = new Set();
 export const key = {
   get: () => sessionStorage.getItem(KEY) ?? '',
   /** @param {string} text */
-  set: text => (text ? sessionStorage.setItem(KEY, text) : sessionStorage.removeItem(KEY)),
+  set: text => {
+    if (text) {
+      sessionStorage.setItem(KEY, text);
+    } else {
+      sessionStorage.removeItem(KEY);
+    }
+    document.dispatchEvent(new Event('key'));
+  },
 };
 
 /** @param {string} path below the address of this page, which may have a prefix */

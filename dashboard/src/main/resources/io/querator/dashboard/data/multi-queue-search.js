@@ -43,6 +43,11 @@ export class Sweep {
     return this.scans.every(scan => scan.ended);
   }
 
+  /** Whether the search waits for the user to continue it. */
+  get isPaused() {
+    return !this.#running && this.#open.length > 0;
+  }
+
   get #examined() {
     return this.scans.reduce((sum, scan) => sum + scan.searched, 0);
   }

@@ -1,6 +1,6 @@
 // @ts-check
 // What the caller may do. The rest is not offered; the node checks each call again.
-import { call } from './api.js';
+import { call, key } from './api.js';
 
 /** @typedef {import('../types.js').AccessMeResponse} Me */
 
@@ -16,6 +16,8 @@ const PERMISSIONS = {
   'queues.overview': 'queue.stats',
   'queues.put': 'queue.create',
   'redrives.stop': 'queue.clear',
+  'schedules.delete': 'queue.update',
+  'schedules.list': 'queue.stats',
   'schedules.put': 'queue.update',
   'schedules.run': 'queue.produce',
   'storage/items.delete': 'queue.clear',
@@ -35,8 +37,9 @@ export const me = () => known;
 
 /** Asks who the caller is; once, unless `forget` was called. */
 export function learn() {
+  const usedKey = key.get();
   asked ??= call('access.me', {}).then(
-    answer => (known = answer),
+    answer => (usedKey === key.get() ? (known = answer) : answer),
     problem => {
       asked = undefined;
       throw problem;
@@ -45,14 +48,28 @@ export function learn() {
   return asked;
 }
 
-/** Another key is used, or this one was refused something. */
+/** The key was refused something, so its rights may have changed. */
 export const forget = () => (asked = undefined);
+
+document.addEventListener('key', () => {
+  known = { mode: '' };
+  forget();
+});
+
+/** Asks again who the caller is. */
+export async function rightsHaveChanged() {
+  const rights = () => JSON.stringify([known.grants, known.queues]);
+  const before = rights();
+  forget();
+  await learn();
+  return rights() !== before;
+}
 
 /** The permission that a call needs. @param {string} name */
 export const permission = name => PERMISSIONS[name] ?? name.replace('s.', '.');
 
 /** Whether a text that may have `*` for any text stands for another one. @param {string} pattern @param {string} text */
-function covers(pattern, text) {
+export function covers(pattern, text) {
   const parts = pattern.split('*').map(part => part.replace(/[.+?^${}()|[\]\\]/g, '\\$&'));
   return new RegExp(`^${parts.join('.*')}$`, 's').test(text);
 }

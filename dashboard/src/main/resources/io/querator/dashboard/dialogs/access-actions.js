@@ -3,6 +3,7 @@
 import { html, nothing } from '../lit-html.js';
 import { call } from '../data/api.js';
 import { ask, callOrForce, field, given, keep, text, tick } from './dialog.js';
+import { deadQueueOffer } from './dead-queue-offer.js';
 import { copyButton } from '../shared/widgets.js';
 import { SYSTEM, me } from '../data/permissions.js';
 import { go, link } from '../frame/router.js';
@@ -31,6 +32,7 @@ export function newKey(users, namespaces) {
       ...(values.scope ? { namespace_scope: values.scope } : {}),
     };
   };
+  const offer = deadQueueOffer(values);
   ask({
     title: 'New key',
     body: () => html`
@@ -41,7 +43,7 @@ export function newKey(users, namespaces) {
       ${namespaces.length > 0
         ? field('scope', 'Namespace', html`<select id="scope" @change=${keep(values, 'scope')}><option value="">all</option>${namespaces.map(name => html`<option value=${name}>${name}</option>`)}</select>`)
         : nothing}
-      ${field('queues', 'Queues', text(values, 'queues', { placeholder: 'all' }), 'such as orders-*, where * matches any text')}
+      ${field('queues', 'Queues', html`${text(values, 'queues', { placeholder: 'all' })}${offer()}`, 'such as orders-*, where * matches any text')}
       ${field('expires_in', 'Expires in', text(values, 'expires_in', { placeholder: 'never' }), 'such as 90 d')}`,
     button: () => 'Create',
     request: () => ['apikeys.create', request()],

@@ -1,20 +1,26 @@
 // @ts-check
-// The buttons that run, pause and resume a schedule.
+// The buttons that create, run, pause, edit and delete schedules.
 import { html, nothing } from '../lit-html.js';
 import { Refusal, call } from '../data/api.js';
-import { ask, report } from './dialog.js';
+import { ask, below, report, told } from './dialog.js';
 import { may } from '../data/permissions.js';
-import { link } from '../frame/router.js';
+import { go, link } from '../frame/router.js';
 
 /** @typedef {import('../types.js').Schedule} Schedule */
 
-/** @param {string} queue_name @param {string} name @param {AbortSignal} [signal] @returns {Promise<Schedule>} */
+/** @param {string} queue_name @param {string} name @param {AbortSignal} [signal] @returns {Promise<Schedule | undefined>} */
+export async function findSchedule(queue_name, name, signal) {
+  const { items: [first] = [] } = await call('schedules.list', { queue_name, pivot: name, limit: 1 }, signal);
+  return first?.name === name ? first : undefined;
+}
+
+/** @param {string} queue_name @param {string} name @param {AbortSignal} [signal] */
 export async function readSchedule(queue_name, name, signal) {
-  const { items = [] } = await call('schedules.list', { queue_name, pivot: name, limit: 1 }, signal);
-  if (items[0]?.name !== name) {
+  const schedule = await findSchedule(queue_name, name, signal);
+  if (!schedule) {
     throw new Refusal(400, `The queue ${queue_name} has no schedule named ${name}.`, {});
   }
-  return items[0];
+  return schedule;
 }
 
 /** @param {Schedule} schedule */
@@ -53,3 +59,40 @@ export const scheduleActions = (schedule, info, style) =>
     ? html`<button class=${style} @click=${() => runNow(schedule)}>Run now…</button>
         ${may('schedules.put', info) ? html`<button class=${style} @click=${() => togglePause(schedule)}>${schedule.paused ? 'Resume' : 'Pause'}…</button>` : nothing}`
     : nothing;
+
+/** @param {string} queue_name @param {string} name empty for a new schedule */
+async function edit(queue_name, name) {
+  try {
+    const [{ editSchedule }, schedule] = await Promise.all([import('./schedule-editor.js'), name ? readSchedule(queue_name, name) : { queue_name, name }]);
+    editSchedule(schedule);
+  } catch (problem) {
+    below.tell(told(problem));
+  }
+}
+
+/** @param {Schedule} schedule */
+function remove({ queue_name, name }) {
+  ask({
+    title: `Delete the schedule ${name}?`,
+    body: () => html`<p class="all">It adds no more items to <bdi>${queue_name}</bdi>. The items that it has already added still run. A worker that declares this schedule creates it again when it starts.</p>`,
+    button: () => 'Delete',
+    harm: true,
+    request: () => ['schedules.delete', { queue_name, name }],
+    run: async () => {
+      await call('schedules.delete', { queue_name, name });
+      go(link(['queue', queue_name]));
+      return `The schedule ${name} was deleted`;
+    },
+  });
+}
+
+/** @param {import('../types.js').QueueInfo} info */
+export const mayEditSchedules = info => may('schedules.put', info) && may('schedules.run', info);
+
+/** @param {import('../types.js').QueueInfo} info @param {string} style */
+export const newScheduleButton = (info, style) => (mayEditSchedules(info) ? html`<button class=${style} @click=${() => edit(info.queue_name, '')}>New schedule…</button>` : nothing);
+
+/** @param {Schedule} schedule @param {import('../types.js').QueueInfo} info */
+export const editButtons = (schedule, info) => html`
+  ${mayEditSchedules(info) ? html`<button class="button" @click=${() => edit(schedule.queue_name, schedule.name)}>Edit…</button>` : nothing}
+  ${may('schedules.delete', info) ? html`<button class="button harm" @click=${() => remove(schedule)}>Delete…</button>` : nothing}`;

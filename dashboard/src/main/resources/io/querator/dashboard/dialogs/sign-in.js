@@ -3,15 +3,17 @@
 import { html, nothing } from '../lit-html.js';
 import { key } from '../data/api.js';
 import { ask, field, isAsking, keep } from './dialog.js';
-import { forget } from '../data/permissions.js';
 
-/** @param {string} [refusal] what the node has said of the key in use */
+/** @type {import('./dialog.js').Question | null} */
+let question = null;
+
+/** Replaces any other dialog, which may show what only the last key could read. @param {string} [refusal] what the node has said of the key in use */
 export function askForKey(refusal = '') {
-  if (isAsking()) {
+  if (isAsking(question)) {
     return;
   }
   const values = { key: '' };
-  ask({
+  question = {
     title: 'Enter your API key',
     body: () => html`<p class="all">This cluster requires an API key. The dashboard keeps your key until you close this tab.</p>
       ${refusal ? html`<p class="all refused" role="alert">The last key was rejected: ${refusal}.</p>` : nothing}
@@ -19,8 +21,8 @@ export function askForKey(refusal = '') {
     button: () => 'Sign in',
     run: async () => {
       key.set(values.key.trim());
-      forget();
       return '';
     },
-  });
+  };
+  ask(question);
 }

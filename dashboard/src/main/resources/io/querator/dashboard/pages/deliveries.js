@@ -65,15 +65,11 @@ function row(info, { item, push_url: url = info.push?.url ?? '', push_status: st
   </tr>`;
 }
 
-/** @param {import('../frame/router.js').Route} route @param {import('../app.js').Shell} shell @returns {import('../app.js').Page<{scan: Scan, info: QueueInfo}>} */
+/** @param {import('../frame/router.js').Route} route @param {import('../app.js').Shell} shell @returns {import('../app.js').PageBody<{scan: Scan, info: QueueInfo}>} */
 export function deliveries({ path, query }, shell) {
   const queue = path[1];
   const words = query.get('find') ?? '';
   return {
-    nav: 'queues',
-    title: `Deliveries of ${queue}`,
-    needs: 'storage/items.search',
-    still: true,
     load: async signal => {
       const [info, scan] = await Promise.all([call('queues.info', { queue_name: queue }, signal), scanOf(words, () => ({ queue_name: queue, state: 'kept', sort: 'newest' }), signal)]);
       return { scan, info };

@@ -5,7 +5,7 @@ import { CANCEL_MAX, cancel, isCancellable } from '../dialogs/cancel.js';
 import { deleteAll, deleteChosen } from '../dialogs/delete-items.js';
 import { told } from '../dialogs/dialog.js';
 import { count, hidesPayloads, moment, number, visible } from '../shared/format.js';
-import { causeText, nothingHere, outcome, payloadStart, time } from '../shared/widgets.js';
+import { atLeast, causeText, deadDoubt, nothingHere, outcome, payloadStart, time } from '../shared/widgets.js';
 import { redrive } from '../dialogs/redrive.js';
 import { isDelayed, runLabel, runNow } from '../dialogs/retry.js';
 import { may } from '../data/permissions.js';
@@ -69,7 +69,7 @@ const hasNames = ({ found }) => found.some(({ item }) => item.tenant || item.gro
 const whose = ({ tenant = '', group = '' }) =>
   html`<td class=${tenant || group ? 'row' : 'small-off'} data-l="Tenant and group"><span class="cut" title="${tenant} ${group}"><b><bdi>${tenant}</bdi></b> <bdi>${group}</bdi></span></td>`;
 
-/** @param {import('../frame/router.js').Route} route @param {import('../app.js').Shell} shell @returns {import('../app.js').Page<Scan>} */
+/** @param {import('../frame/router.js').Route} route @param {import('../app.js').Shell} shell @returns {import('../app.js').PageBody<Scan>} */
 export function items({ path, query }, shell) {
   const queue = path[1];
   const state = STATES.find(name => name === path[2]?.replace('scheduled', 'delayed')) ?? 'waiting';
@@ -190,10 +190,6 @@ export function items({ path, query }, shell) {
   const selectAll = ({ found }) => (maySelect() && found.length > 0 ? html`<button class="button narrow" @click=${() => choose(found, true)}>Select all</button>` : nothing);
 
   return {
-    nav: 'queues',
-    title: `Items of ${queue}`,
-    needs: 'storage/items.search',
-    still: true,
     load: async signal => {
       chosen.clear();
       const order = (/** @type {string | undefined} */ tenant) => (hasEnded && tenant ? { sort: 'newest', paged: true } : { sort });
@@ -216,7 +212,7 @@ export function items({ path, query }, shell) {
         ${STATES.filter(name => ALWAYS_LISTED.includes(name) || name === state || searchable(scan.line, name) > 0).map(
           name => html`<a href=${here({}, name)} aria-current=${name === state}>${stateTitle(name)} ${name === 'cancelled' ? nothing : number(scan.line[name])}</a>`,
         )}
-        ${scan.line.dead_queue ? html`<a href=${link(['queue', scan.line.dead_queue, 'waiting'], { find: words, group: query.get('group') ?? '' })}>Dead ${number(scan.line.dead)}</a>` : nothing}
+        ${scan.line.dead_queue ? html`<a href=${link(['queue', scan.line.dead_queue, 'waiting'], { find: words, group: query.get('group') ?? '' })}>Dead ${atLeast(scan.line.dead, deadDoubt(scan.line))}</a>` : nothing}
         <input type="search" aria-label="Find items" placeholder="kind: reference: tenant: group: error: older: newer: or text" .value=${words}
           @change=${(/** @type {Event} */ event) => shell.go(here({ find: /** @type {HTMLInputElement} */ (event.target).value }))}>
       </div>

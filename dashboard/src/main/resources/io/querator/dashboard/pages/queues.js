@@ -4,7 +4,7 @@ import { html, nothing } from '../lit-html.js';
 import { figures } from '../data/queue-statistics.js';
 import { capital, number, rate, span } from '../shared/format.js';
 import { newQueue } from '../dialogs/queue-actions.js';
-import { NOTICES, bars, figure, nothingHere, queueName, select, tag } from '../shared/widgets.js';
+import { NOTICES, atLeast, bars, counted, deadDoubt, figure, heldItems, nothingHere, queueName, select, tag } from '../shared/widgets.js';
 import { SYSTEM, may } from '../data/permissions.js';
 import { go, link } from '../frame/router.js';
 import { searchLink } from '../data/item-search.js';
@@ -34,20 +34,27 @@ const order = ([by, label]) => [by, `By ${label.toLowerCase()}`];
 /** @param {string} namespace @returns {[string, string]} */
 const option = namespace => [namespace, namespace === SYSTEM ? 'No namespace' : namespace];
 
+/** The row of a dead-letter queue counts its own items as dead. @param {QueueOverview} line */
+function deadCell(line) {
+  const items = line.is_dead_queue ? heldItems(line) : line.dead;
+  const doubt = deadDoubt(line.is_dead_queue ? { dead_incomplete: Boolean(line.uncounted) } : line);
+  return html`<td class="n ${items > 0 ? 'dead' : ''}" data-l="Dead" title=${doubt}>${doubt ? atLeast(items, true) : figure(items)}</td>`;
+}
+
 /** @param {QueueOverview} line */
 const row = line => html`<tr>
   <td class="row">${queueName(line.queue_name)}${occasionalCounts(line)}</td>
-  <td class="n" data-l="Waiting">${figure(line.waiting)}</td>
-  <td class="n" data-l="Leased">${figure(line.leased)}</td>
-  <td class="n late" data-l="Delayed">${figure(line.delayed)}</td>
-  <td class="n ${line.retrying > 0 ? 'retrying' : ''}" data-l="Retrying">${figure(line.retrying)}</td>
-  <td class="n ${line.dead > 0 ? 'dead' : ''}" data-l="Dead">${figure(line.dead)}</td>
+  <td class="n" data-l="Waiting">${line.is_dead_queue ? html`<span class="zero">–</span>` : counted(line, line.waiting)}</td>
+  <td class="n" data-l="Leased">${counted(line, line.leased)}</td>
+  <td class="n late" data-l="Delayed">${counted(line, line.delayed)}</td>
+  <td class="n ${line.retrying > 0 ? 'retrying' : ''}" data-l="Retrying">${counted(line, line.retrying)}</td>
+  ${deadCell(line)}
   <td class="n" data-l="Oldest">${figure(line.oldest_seconds, span)}</td>
   <td class="n small-off" data-l="In/s">${figure(line.in_rate, rate)}</td>
   <td class="n small-off" data-l="Out/s">${figure(line.out_rate, rate)}</td>
   <td class="half">${bars(line.completed)}</td>
   <td class="n late" data-l="Consumers">${figure(line.consumers)}</td>
-  <td class="half">${tag(line.notices?.[0])}</td>
+  <td class="half">${line.is_dead_queue && !line.notices ? html`<span class="soft">dead-letter queue</span>` : tag(line.notices?.[0])}</td>
 </tr>`;
 
 /** @param {import('../frame/router.js').Route} route @returns {import('../app.js').Page<Overview>} */

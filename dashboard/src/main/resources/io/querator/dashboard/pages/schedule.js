@@ -1,14 +1,14 @@
 // @ts-check
-// The page of one schedule, with its recent runs and their outcomes. It is loaded when it is first opened.
+// The page of one schedule, with its settings, its item, and its recent runs and their outcomes. It is loaded when it is first opened.
 import { html, nothing } from '../lit-html.js';
 import { whole } from '../data/queue-statistics.js';
-import { clock, count, duration, moment, number, visible } from '../shared/format.js';
+import { bytes, capital, clock, count, duration, hidesPayloads, moment, number, visible, zone } from '../shared/format.js';
 import { explain, mayRead } from '../data/job.js';
 import { time } from '../shared/widgets.js';
 import { link } from '../frame/router.js';
 import { Scan } from '../data/item-search.js';
-import { readSchedule, scheduleActions } from '../dialogs/schedule-actions.js';
-import { when } from '../shared/schedules.js';
+import { editButtons, readSchedule, scheduleActions } from '../dialogs/schedule-actions.js';
+import { OVERLAPS, isSecret, when } from '../shared/schedules.js';
 import { currentError, itemLink, stateName, stateOf, stateTag } from '../shared/states.js';
 import { keeps } from '../shared/subscriptions.js';
 import { OPEN_STATES, Sweep, itemsOf } from '../data/multi-queue-search.js';
@@ -21,6 +21,9 @@ import { producedAt } from '../shared/timeline.js';
 
 const RUNS_MAX = 20;
 const PAGE = 1000;
+const NEXT_SHOWN = 3;
+/** The runs are searched for again at most once in this many times as long as the last search took. */
+const SPARING = 20;
 
 /** @template {Found} T @param {T[]} runs */
 const newest = runs => runs.toSorted((a, b) => producedAt(b.item) - producedAt(a.item)).slice(0, RUNS_MAX);
@@ -72,20 +75,51 @@ function gaps(info) {
     : `${hasDead ? 'Completed' : 'Completed and dead'} runs are not listed, because the queue does not have the setting keep.`;
 }
 
-/** @param {Seen} seen */
-function view({ schedule, info, sweep }) {
+/** @param {string} [at] */
+function timeAndClock(at) {
+  const date = moment(at);
+  return date ? html`${time(date)} <span class="soft">${clock(date)}${zone.local() ? '' : ' UTC'}</span>` : time(null);
+}
+
+/** @param {import('../types.js').Schedule} schedule */
+const settings = schedule => html`<section class="part" aria-labelledby="settings">
+  <header><h2 id="settings">Settings</h2></header>
+  <dl class="facts">
+    <dt>When</dt><dd>${when(schedule)}</dd>
+    <dt>Next runs</dt><dd>${schedule.next?.slice(0, NEXT_SHOWN).map(at => html`<div>${timeAndClock(at)}</div>`) ?? (schedule.paused ? 'none while it is paused' : html`<b class="warn">none</b>`)}</dd>
+    <dt>Last run</dt><dd>${timeAndClock(schedule.last_at)}</dd>
+    <dt>Not run</dt><dd>${number(schedule.skipped ?? 0)} skipped, ${number(schedule.missed ?? 0)} missed</dd>
+    <dt>Overlap</dt><dd>while an earlier run is not done, ${OVERLAPS[schedule.overlap ?? 'skip']}</dd>
+    <dt>Catch up</dt><dd>a run may start up to ${duration(schedule.catch_up ?? '')} late</dd>
+    <dt>Jitter</dt><dd>${schedule.jitter ? `up to ${duration(schedule.jitter)}` : 'none'}</dd>
+    ${schedule.note ? html`<dt>Note</dt><dd><bdi>${visible(schedule.note)}</bdi></dd>` : nothing}
+  </dl>
+</section>`;
+
+/** @param {import('../types.js').QueueProduceItem} item @param {(() => void) | undefined} reveal undefined if the values are shown */
+function itemOf({ utf8, bytes: binary, headers = {}, attributes = [], ...fields }, reveal) {
+  /** @param {string} name @param {unknown} value @param {unknown} [isHidden] */
+  const fact = (name, value, isHidden) => html`<dt><bdi>${visible(name)}</bdi></dt><dd>${isHidden ? html`<span class="soft">hidden</span>` : html`<bdi>${visible(String(value))}</bdi>`}</dd>`;
+  const text = utf8 ? html`<pre class="load">${visible(utf8)}</pre>` : binary ? `binary, ${bytes(atob(binary).length)}` : 'none';
+  return html`<section class="part" aria-labelledby="item">
+    <header><h2 id="item">The item of each run</h2>${reveal ? html`<button class="plain" @click=${reveal}>Show the hidden values</button>` : nothing}</header>
+    <dl class="facts">
+      ${Object.entries(fields).map(([name, value]) => fact(capital(name.replace('_', ' ')), value))}
+      ${Object.entries(headers).map(([name, value]) => fact(name, value, reveal || isSecret(name)))}
+      ${attributes.map(one => fact(one.name ?? '', `${one.text ?? one.bytes} (${one.type})`, reveal))}
+      <dt>Payload</dt><dd>${reveal && utf8 ? html`<span class="soft">hidden</span>` : text}</dd>
+    </dl>
+  </section>`;
+}
+
+/** @param {Seen} seen @param {(() => void) | undefined} reveal */
+function view({ schedule, info, sweep }, reveal) {
   const all = runsOf(sweep);
   return html`<div class="head">
       <div><p class="crumb"><a href=${link(['queues'])}>Queues</a> / <a href=${link(['queue', info.queue_name])}><bdi>${info.queue_name}</bdi></a> / Schedule</p>
         <h1><bdi>${schedule.name}</bdi> ${schedule.paused ? html`<span class="tag warn">paused</span>` : nothing}</h1></div>
-      <div class="buttons">${scheduleActions(schedule, info, 'button')}</div></div>
-    <dl class="facts">
-      <dt>When</dt><dd>${when(schedule)}</dd>
-      <dt>Next run</dt><dd>${time(moment(schedule.next?.[0]))}</dd>
-      <dt>Last run</dt><dd>${time(moment(schedule.last_at))}</dd>
-      <dt>Not run</dt><dd>${number(schedule.skipped ?? 0)} skipped, ${number(schedule.missed ?? 0)} missed</dd>
-      ${schedule.note ? html`<dt>Note</dt><dd><bdi>${visible(schedule.note)}</bdi></dd>` : nothing}
-    </dl>
+      <div class="buttons">${scheduleActions(schedule, info, 'button')}${editButtons(schedule, info)}</div></div>
+    <div class="two">${settings(schedule)}${itemOf(schedule.item ?? {}, reveal)}</div>
     <section class="part" aria-labelledby="runs">
       <header><h2 id="runs">Recent runs</h2><span class="soft">${gaps(info)}</span></header>
       ${sweep.view(summary(all))}
@@ -96,17 +130,54 @@ function view({ schedule, info, sweep }) {
     </section>`;
 }
 
-/** The address is `#/schedule/QUEUE/NAME`. @param {import('../frame/router.js').Route} route @param {import('../app.js').Shell} shell @returns {import('../app.js').PageBody<Seen>} */
-export const runs = ({ path: [, queue = '', name = ''] }, { draw }) => ({
-  view,
-  load: async signal => {
-    const [schedule, { info, figures }] = await Promise.all([readSchedule(queue, name, signal), explain(queue, '', signal)]);
-    const open = (/** @type {string} */ queue_name) => OPEN_STATES.map(state => new Scan({ queue_name, state, schedule: name, limit: PAGE }));
-    const kept = new Scan({ queue_name: queue, state: 'kept', schedule: name, limit: PAGE, sort: 'newest', paged: true });
-    const queues = [[...open(queue), kept], ...(mayRead(info.dead_queue) ? [open(info.dead_queue)] : [])];
-    const line = whole(figures);
-    const sweep = new Sweep(queues, { total: itemsOf(line) + line.dead, afterCall: trim(queue), signal, draw });
-    void sweep.run();
-    return { schedule, info, sweep };
-  },
-});
+/** @param {string} name of the schedule @param {import('../types.js').Explained} why @param {{signal: AbortSignal, draw: () => void}} options */
+function sweepFor(name, { info, figures }, options) {
+  const queue = info.queue_name;
+  const open = (/** @type {string} */ queue_name) => OPEN_STATES.map(state => new Scan({ queue_name, state, schedule: name, limit: PAGE }));
+  const kept = new Scan({ queue_name: queue, state: 'kept', schedule: name, limit: PAGE, sort: 'newest', paged: true });
+  const queues = [[...open(queue), kept], ...(mayRead(info.dead_queue) ? [open(info.dead_queue)] : [])];
+  const line = whole(figures);
+  return new Sweep(queues, { total: itemsOf(line) + line.dead, afterCall: trim(queue), ...options });
+}
+
+/** The address is `#/schedule/QUEUE/NAME`. @param {import('../frame/router.js').Route} route @param {import('../app.js').Shell} shell @returns {import('../app.js').PageBody<Omit<Seen, 'sweep'>>} */
+export function runs({ path: [, queue = '', name = ''] }, { draw, visit }) {
+  /** The search whose runs are shown. It stays until a later one has ended. @type {Sweep | undefined} */
+  let shown;
+  let searching = new AbortController();
+  let searchAgainAt = 0;
+  let hides = hidesPayloads();
+  const reveal = () => {
+    hides = false;
+    draw();
+  };
+
+  /** @param {import('../types.js').Explained} why */
+  async function search(why) {
+    searching.abort();
+    searching = new AbortController();
+    const signal = AbortSignal.any([visit(), searching.signal]);
+    const sweep = sweepFor(name, why, { signal, draw });
+    const begun = Date.now();
+    searchAgainAt = Infinity;
+    shown ??= sweep;
+    await sweep.run();
+    if (!signal.aborted) {
+      shown = sweep;
+      searchAgainAt = sweep.isPaused ? Infinity : begun + SPARING * (Date.now() - begun);
+      draw();
+    }
+  }
+
+  return {
+    load: async signal => {
+      const [schedule, why] = await Promise.all([readSchedule(queue, name, signal), explain(queue, '', signal)]);
+      if (Date.now() >= searchAgainAt) {
+        void search(why);
+      }
+      return { schedule, info: why.info };
+    },
+    changed: () => (searchAgainAt = 0),
+    view: seen => (shown ? view({ ...seen, sweep: shown }, hides ? reveal : undefined) : nothing),
+  };
+}

@@ -37,7 +37,7 @@ export class LastRuns {
     this.#runs.clear();
   }
 
-  /** @param {import('../types.js').Explained} why @param {AbortSignal} signal @param {() => void} draw */
+  /** @param {Pick<import('../types.js').Explained, 'schedules' | 'info'>} why @param {AbortSignal} signal @param {() => void} draw */
   async refresh({ schedules = [], info: { queue_name, dead_queue, namespace } }, signal, draw) {
     const queues = dead_queue && may('queue.explain', { queue_name: dead_queue, namespace }) ? [queue_name, dead_queue] : [queue_name];
     for (const { name, last_id: id } of schedules) {

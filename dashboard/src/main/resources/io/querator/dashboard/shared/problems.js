@@ -290,8 +290,18 @@ export function problems(seen, fewest) {
   const { all, missing_nodes } = seen;
   const found = [...ofNodes(seen.findings, seen.storage_notices), ...ofQueues(seen)];
   missing_nodes.forEach(node =>
-    found.push({ state: 'warn', title: `${node} does not answer`, text: 'Its partitions are missing from these numbers.', advice: '', to: link(['cluster']), link: 'See the cluster' }),
+    found.push({ state: 'dead', title: `${node} does not answer`, text: 'Its partitions are missing from these numbers.', advice: '', to: link(['cluster']), link: 'See the cluster' }),
   );
+  if (all.dead_hidden) {
+    found.push({
+      state: 'warn',
+      title: 'Your key cannot read all dead-letter queues',
+      text: 'Their dead items are missing from these numbers.',
+      advice: 'Use a key whose queues include the dead-letter queues.',
+      to: '',
+      link: '',
+    });
+  }
   if (all.dead > 0) {
     found.push({
       state: 'warn',

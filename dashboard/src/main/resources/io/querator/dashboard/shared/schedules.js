@@ -5,12 +5,18 @@ import { count, duration, moment } from './format.js';
 import { figure, time } from './widgets.js';
 import { may } from '../data/permissions.js';
 import { link } from '../frame/router.js';
-import { scheduleActions } from '../dialogs/schedule-actions.js';
+import { mayEditSchedules, newScheduleButton, scheduleActions } from '../dialogs/schedule-actions.js';
 
 /** @typedef {import('../types.js').Schedule} Schedule */
 
 /** So many come with an answer at most. */
 const SHOWN_MAX = 50;
+
+/** What each value of `overlap` means. @type {Record<string, string>} */
+export const OVERLAPS = { skip: 'skip the run', queue: 'add its item, unless one is waiting', allow: 'always add its item' };
+
+/** Whether a header of a schedule's item can hold the credentials of a push endpoint. @param {string} name */
+export const isSecret = name => name === 'push-url' || name.startsWith('push-header-');
 
 /** @param {Schedule} one */
 export const when = one => (one.every ? `every ${duration(one.every)}` : html`<span class="mono">${one.cron}</span> <span class="soft">${one.time_zone}</span>`);
@@ -27,16 +33,23 @@ const row = (one, info, lastRuns) => html`<tr>
   ${may('schedules.run', info) ? html`<td class="n row">${scheduleActions(one, info, 'plain')}</td>` : nothing}
 </tr>`;
 
-/** @param {import('../types.js').Explained} why @param {import('./last-runs.js').LastRuns} lastRuns */
-export const schedules = ({ schedules: all = [], info }, lastRuns) =>
-  all.length === 0
-    ? nothing
-    : html`<section class="part" aria-labelledby="schedules">
-        <header><h2 id="schedules">${all.length < SHOWN_MAX ? '' : 'The first '}${count(all.length, 'schedule')}</h2><span class="soft">Open a schedule to see its recent runs.</span></header>
-        <table class="fold">
-          <thead><tr><th>Name</th><th>When</th><th class="n w6">Next run</th><th class="n w6">Last run</th>
-            <th class="n w4" title="The previous run was not done">Skipped</th><th class="n w4" title="The queue was unavailable, paused or full">Missed</th>
-            <th>Latest outcome</th>${may('schedules.run', info) ? html`<th class="n w8"><span class="hidden">Actions</span></th>` : nothing}</tr></thead>
-          <tbody>${all.map(one => row(one, info, lastRuns))}</tbody>
-        </table>
-      </section>`;
+/** @param {Schedule[]} all @param {import('../types.js').QueueInfo} info @param {import('./last-runs.js').LastRuns} lastRuns */
+export const scheduleTable = (all, info, lastRuns) => html`<table class="fold">
+  <thead><tr><th>Name</th><th>When</th><th class="n w6">Next run</th><th class="n w6">Last run</th>
+    <th class="n w4" title="The previous run was not done">Skipped</th><th class="n w4" title="The queue was unavailable, paused or full">Missed</th>
+    <th>Latest outcome</th>${may('schedules.run', info) ? html`<th class="n w8"><span class="hidden">Actions</span></th>` : nothing}</tr></thead>
+  <tbody>${all.map(one => row(one, info, lastRuns))}</tbody>
+</table>`;
+
+/** The section of a queue's page. The list is also empty if it could not be read. @param {import('../types.js').Explained} why @param {import('./last-runs.js').LastRuns} lastRuns */
+export function schedules({ schedules: all = [], info, figures }, lastRuns) {
+  if (all.length === 0 && (figures.is_dead_queue || !mayEditSchedules(info))) {
+    return nothing;
+  }
+  const isCut = all.length >= SHOWN_MAX;
+  return html`<section class="part" aria-labelledby="schedules">
+    <header><h2 id="schedules">${all.length === 0 ? 'Schedules' : `${isCut ? 'The first ' : ''}${count(all.length, 'schedule')}`}</h2>${newScheduleButton(info, 'plain')}
+      ${all.length > 0 ? html`<a href=${link(['schedules', info.queue_name])}>${isCut ? 'All schedules' : 'Search'}</a>` : nothing}</header>
+    ${all.length > 0 ? scheduleTable(all, info, lastRuns) : nothing}
+  </section>`;
+}

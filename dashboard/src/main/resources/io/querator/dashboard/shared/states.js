@@ -26,7 +26,7 @@ const STATES = {
   outgoing: ['waiting', 'being sent'],
   reporting: ['quiet', 'just ended'],
   unknown: ['warn', 'not found in time'],
-  gone: ['quiet', 'ended too late'],
+  gone: ['quiet', 'ended, outcome unknown'],
 };
 
 /** The states that are shown only while they have items. */

@@ -4,7 +4,7 @@ import { html, nothing } from '../lit-html.js';
 import { call } from '../data/api.js';
 import { ask, field, text, tick } from '../dialogs/dialog.js';
 import { count, duration, number, rate, span } from './format.js';
-import { figure } from './widgets.js';
+import { atLeast, figure } from './widgets.js';
 import { may } from '../data/permissions.js';
 import { link } from '../frame/router.js';
 
@@ -81,7 +81,7 @@ export const subscriptions = (info, all = []) =>
 /** The numbers at the top of a topic's page. @param {import('../types.js').QueueOverview} line @param {QueueInfo} info */
 export const topicFlow = (line, info) => html`<dl class="flow">
   <div class="to"><dt>In</dt><dd>${rate(line.in_rate)}<small>/s</small></dd><dd>over the last minute</dd></div>
-  <div class="to"><dt class="waiting">Waiting</dt><dd>${number(line.waiting + line.delayed)}</dd><dd>delayed or paused</dd></div>
-  <div class="to"><dt>Kept</dt><dd>${number(line.kept ?? 0)}</dd><dd>for ${duration(info.keep ?? '')}</dd></div>
+  <div class="to"><dt class="waiting">Waiting</dt><dd>${atLeast(line.waiting + line.delayed, line.uncounted)}</dd><dd>delayed or paused</dd></div>
+  <div class="to"><dt>Kept</dt><dd>${atLeast(line.kept, line.uncounted)}</dd><dd>for ${duration(info.keep ?? '')}</dd></div>
   <div><dt>Copies</dt><dd>${number(line.outgoing ?? 0)}</dd><dd>on their way</dd></div>
 </dl>`;

@@ -9,6 +9,7 @@ import { OCCASIONAL, stateOf, stateStyle, stateTitle } from './states.js';
 /** @typedef {import('../types.js').QueueOverview} QueueOverview */
 
 const TAIL = 12;
+const UNCOUNTED = 'not fully counted';
 
 /** A text on one line with its end in sight, since long ones differ there. @param {string} text */
 const ends = text => {
@@ -51,6 +52,15 @@ export function tag(notice = '') {
 
 /** Zero is grey: nothing to see. @param {number} value @param {(value: number) => string} [as] */
 export const figure = (value, as = number) => (value > 0 ? as(value) : html`<span class="zero">${as === span ? '–' : as(0)}</span>`);
+
+/** A count that may be too low is a lower limit, and never a reassuring zero. @param {number} value @param {unknown} isPartial */
+export const atLeast = (value, isPartial) => (!isPartial ? number(value) : value > 0 ? `≥\u00a0${number(value)}` : '?');
+
+/** A count of a queue's items in a table. @param {QueueOverview} line @param {number} value */
+export const counted = (line, value) => (line.uncounted ? atLeast(value, true) : figure(value));
+
+/** Why the count of dead items may be too low, or empty. @param {{dead_hidden?: boolean, dead_incomplete?: boolean}} line */
+export const deadDoubt = line => (line.dead_hidden ? 'not readable' : line.dead_incomplete ? UNCOUNTED : '');
 
 /** @param {string} [cause] empty: the items have no error */
 export const causeText = cause => (cause ? html`<bdi class="cause">${visible(cause)}</bdi>` : html`<span class="soft">No error was reported: a lease or the item expired, or a consumer gave no reason</span>`);
@@ -117,22 +127,38 @@ export function flow(line, oldest = '') {
   const tries = line.out_rate + line.failed_rate;
   const change = !matters(more, line) ? 'steady' : `${more > 0 ? 'grows' : 'shrinks'} by ${rate(Math.abs(more))}/s`;
   const [age, ...unit] = line.oldest_seconds > 0 ? span(line.oldest_seconds).split(' ') : ['–'];
+  const items = (/** @type {number} */ value) => atLeast(value, line.uncounted);
+  const note = (/** @type {string} */ text) => (line.uncounted ? UNCOUNTED : text);
+  const dead = atLeast(line.dead, deadDoubt(line));
   return html`<dl class="flow">
     <div class="to"><dt>In</dt><dd>${rate(line.in_rate)}<small>/s</small></dd><dd>over the last minute</dd></div>
-    <div class="to"><dt class="waiting">Waiting</dt><dd>${number(line.waiting)}</dd><dd>${line.waiting > 0 ? change : 'nothing is late'}</dd></div>
-    <div class="to"><dt class="leased">Leased</dt><dd>${number(line.leased)}</dd><dd>${count(line.consumers, 'consumer')}</dd></div>
+    <div class="to"><dt class="waiting">Waiting</dt><dd>${items(line.waiting)}</dd><dd>${note(line.waiting > 0 ? change : 'nothing is late')}</dd></div>
+    <div class="to"><dt class="leased">Leased</dt><dd>${items(line.leased)}</dd><dd>${count(line.consumers, 'consumer')}</dd></div>
     <div><dt>Completed</dt><dd>${rate(line.out_rate)}<small>/s</small></dd><dd>${tries > 0 ? `${Math.floor((100 * line.out_rate) / tries)} % of all attempts` : 'no attempts'}</dd></div>
-    <div class="aside"><dt class="scheduled">Delayed</dt><dd>${number(line.delayed)}</dd><dd>scheduled for later</dd></div>
-    <div><dt class="retrying">Retrying</dt><dd>${number(line.retrying)}</dd><dd>${line.failed_rate > 0 ? `${rate(line.failed_rate)} failures/s` : line.retrying > 0 ? 'waiting for a retry' : 'no failures'}</dd></div>
-    <div><dt class="dead">Dead</dt><dd>${number(line.dead)}</dd><dd>${line.dead > 0 ? 'to redrive or delete' : 'none dead-lettered'}</dd></div>
-    <div><dt>Oldest</dt><dd>${age}<small>${unit.slice(0, 1).join(' ')}</small></dd><dd title=${oldest}>${visible(oldest) || (line.waiting > 0 ? 'waits for its turn' : 'nothing is waiting')}</dd></div>
+    <div class="aside"><dt class="scheduled">Delayed</dt><dd>${items(line.delayed)}</dd><dd>scheduled for later</dd></div>
+    <div><dt class="retrying">Retrying</dt><dd>${items(line.retrying)}</dd><dd>${line.failed_rate > 0 ? `${rate(line.failed_rate)} failures/s` : note(line.retrying > 0 ? 'waiting for a retry' : 'no failures')}</dd></div>
+    <div><dt class="dead">Dead</dt><dd>${dead}</dd><dd>${deadDoubt(line) || (line.dead > 0 ? 'to redrive or delete' : 'none dead-lettered')}</dd></div>
+    <div><dt>Oldest</dt><dd>${age}<small>${unit.slice(0, 1).join(' ')}</small></dd><dd title=${oldest}>${visible(oldest) || note(line.waiting > 0 ? 'waits for its turn' : 'nothing is waiting')}</dd></div>
     ${OCCASIONAL.filter(state => line[state] > 0).map(state => occasional(line, state))}
   </dl>`;
 }
 
+/** The numbers at the top of a dead-letter queue's page. @param {QueueOverview} line */
+export const deadQueueFlow = line => html`<dl class="flow">
+  <div><dt class="dead">Dead</dt><dd>${atLeast(heldItems(line), line.uncounted)}</dd><dd>${line.uncounted ? UNCOUNTED : heldItems(line) > 0 ? 'to redrive or delete' : 'none dead-lettered'}</dd></div>
+  <div><dt class="leased">Leased</dt><dd>${atLeast(line.leased, line.uncounted)}</dd><dd>${count(line.consumers, 'consumer')}</dd></div>
+  <div><dt>Oldest</dt><dd>${line.oldest_seconds > 0 ? span(line.oldest_seconds) : '–'}</dd><dd>since it arrived here</dd></div>
+</dl>`;
+
+/** The items of a queue that have not ended. In a dead-letter queue, these are the dead letters. @param {QueueOverview} line */
+export const heldItems = line => line.queued + line.leased + line.scheduled;
+
 /** When it will be empty, if things go on like this. @param {QueueOverview} line */
 export function forecast(line) {
   const more = growth(line);
+  if (line.uncounted) {
+    return html`<span class="tag warn">${UNCOUNTED}</span>`;
+  }
   if (line.paused?.lease) {
     return html`<span class="tag warn">paused</span>`;
   }

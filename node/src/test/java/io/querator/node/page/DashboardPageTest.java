@@ -90,7 +90,11 @@ class DashboardPageTest {
                 "pages/access.js",
                 "pages/cluster/cluster.js",
                 "pages/payload-search.js",
-                "pages/schedule.js"))
+                "pages/schedule.js",
+                "pages/schedules.js",
+                "pages/items.js",
+                "pages/deliveries.js",
+                "dialogs/schedule-editor.js"))
         .isEqualTo(Dashboard.load(false).names());
   }
 
@@ -103,7 +107,11 @@ class DashboardPageTest {
         "pages/access.js",
         "pages/cluster/cluster.js",
         "pages/payload-search.js",
-        "pages/schedule.js"
+        "pages/schedule.js",
+        "pages/schedules.js",
+        "pages/items.js",
+        "pages/deliveries.js",
+        "dialogs/schedule-editor.js"
       })
   void staysSmallOnEveryPage(String onDemand) {
     int bytes = compressed("/").body().length;

@@ -1,7 +1,7 @@
 // @ts-check
 // Is every partition served, by whom, and how long did the last failover take?
 import { html, nothing } from '../../lit-html.js';
-import { read } from '../../data/api.js';
+import { Refusal, read } from '../../data/api.js';
 import { ask, callOrForce } from '../../dialogs/dialog.js';
 import { figures } from '../../data/queue-statistics.js';
 import { count, number, span } from '../../shared/format.js';
@@ -18,6 +18,8 @@ import { may } from '../../data/permissions.js';
 
 const ACROSS = 10;
 const MOVES_MAX = 20;
+/** The page does not wait longer for the calls that ask other nodes, because it is needed most when those do not answer. */
+const DETAILS_MILLIS = 3_000;
 
 /** An owner serves until it has let go. @param {Owned} one */
 const isServed = one => !one.failing && (one.state === 'serving' || one.state === 'releasing');
@@ -56,7 +58,9 @@ function drain(node, drains) {
 const row = node => html`<tr>
   <td class="half"><b>${node.name}</b></td>
   <td class="half">${
-    !node.storage_reachable
+    node.reachable === false
+      ? html`<span class="tag dead">unreachable</span>`
+      : !node.storage_reachable
       ? html`<span class="tag dead">cannot reach its storage</span>`
       : node.state === 'draining'
         ? html`<span class="tag warn">drained</span>`
@@ -65,7 +69,7 @@ const row = node => html`<tr>
   <td class="row">${node.api}</td>
   <td class="late">${node.version}</td>
   <td class="n" data-l="Partitions">${figure(node.partitions)}</td>
-  <td class="n">${may('cluster.drain') ? html`<button class="plain" @click=${() => drain(node, node.state !== 'draining')}>${node.state === 'draining' ? 'Serve…' : 'Drain…'}</button>` : nothing}</td>
+  <td class="n">${may('cluster.drain') && node.reachable !== false ? html`<button class="plain" @click=${() => drain(node, node.state !== 'draining')}>${node.state === 'draining' ? 'Serve…' : 'Drain…'}</button>` : nothing}</td>
 </tr>`;
 
 /** @type {Record<string, string>} */
@@ -103,7 +107,7 @@ function moves(partitions) {
   const all = partitions.filter(one => one.state !== 'serving').sort((a, b) => b.seconds_in_state - a.seconds_in_state);
   return html`<section class="part" aria-labelledby="moves"><header><h2 id="moves">Moves in progress</h2>${all.length > MOVES_MAX ? html`<span class="soft">${MOVES_MAX} of ${number(all.length)}</span>` : nothing}</header>
     ${all.length === 0
-      ? html`<p class="soft">None: every partition is with its owner.</p>`
+      ? html`<p class="soft">No partition is changing owners.</p>`
       : html`<table class="fold"><thead><tr><th>Queue</th><th class="n w4">Partition</th><th class="w10">Goes to</th><th class="n w5">For</th></tr></thead>
         <tbody>${all.slice(0, MOVES_MAX).map(
           one => html`<tr><td class="row">${one.queue_name ? queueName(one.queue_name) : '–'}</td><td class="n" data-l="Partition">${one.partition}</td>
@@ -111,15 +115,47 @@ function moves(partitions) {
         )}</tbody></table>`}</section>`;
 }
 
-/** @returns {import('../../app.js').PageBody<Cluster & {queues: number, storage_notices: import('../../types.js').StorageNotice[], outboxes: import('../../types.js').Outbox[]}>} */
+/**
+ * Marks the nodes that do not answer, and their partitions. Without a leader, the ownership table still has them as serving. With a
+ * leader, it no longer has them at all.
+ *
+ * @param {Cluster} seen
+ * @param {string[]} silent the nodes that have just failed to answer
+ */
+function withUnreachable({ nodes: members, seeds = [], partitions = [] }, silent) {
+  const evicted = seeds.filter(name => !members.some(node => node.name === name));
+  /** @type {Member[]} */
+  const nodes = [
+    ...members.map(node => (silent.includes(node.name) ? { ...node, reachable: false } : node)),
+    ...evicted.map(name => ({ name, reachable: false, state: '', raft_role: '', version: '', api: 'not in the cluster', storage_reachable: false, partitions: 0 })),
+  ];
+  const lost = new Set(nodes.filter(node => node.reachable === false).map(node => node.name));
+  return { nodes, partitions: partitions.map(one => (lost.has(one.owner ?? '') ? { ...one, failing: true } : one)) };
+}
+
+/** @param {AbortSignal} signal */
+async function load(signal) {
+  const soon = AbortSignal.any([signal, AbortSignal.timeout(DETAILS_MILLIS)]);
+  const details = Promise.allSettled([figures({ limit: 1 }, soon), listOutboxes(soon)]);
+  /** @type {Cluster} */
+  const seen = await read('cluster', signal);
+  if (!seen.nodes) {
+    throw new Refusal(503, 'The node is starting, and has not joined its cluster yet.', {});
+  }
+  const [overview, tables] = await details;
+  const { queues = 0, storage_notices = [], missing_nodes = [] } = overview.status === 'fulfilled' ? overview.value : {};
+  const unread = [overview.status === 'rejected' && 'the notices about storages', tables.status === 'rejected' && 'the outboxes'].filter(Boolean).join(' and ');
+  return { ...seen, ...withUnreachable(seen, missing_nodes), queues, storage_notices, outboxes: tables.status === 'fulfilled' ? tables.value : [], unread };
+}
+
+/** @returns {import('../../app.js').PageBody<Awaited<ReturnType<typeof load>>>} */
 export const cluster = () => ({
-  load: async signal => {
-    const [seen, { queues, storage_notices }, items] = await Promise.all([read('cluster', signal), figures({ limit: 1 }, signal), listOutboxes(signal)]);
-    return { ...seen, queues, storage_notices, outboxes: items };
-  },
+  load,
   view: seen => {
+    const reachable = seen.nodes.filter(node => node.reachable !== false);
+    const lost = seen.nodes.length - reachable.length;
     const { health } = seen;
-    const all = seen.partitions ?? [];
+    const all = seen.partitions;
     const served = all.filter(isServed).length;
     const checks = Object.values(health.checks ?? {}).flat().filter(check => check.status !== 'pass');
     const said = [
@@ -128,14 +164,15 @@ export const cluster = () => ({
     ];
     const storages = ofNodes(seen.findings ?? [], seen.storage_notices).map(problem => problemView({ ...problem, link: '' }));
     return html`
-      <div class="head"><div><h1>${count(seen.nodes.length, 'node')} ${seen.nodes.length === 1 ? 'serves' : 'serve'} ${served === all.length ? `all ${number(all.length)}` : `${number(served)} of ${number(all.length)}`} partitions</h1>
-        <p>${served === all.length ? 'Every node accepts every call.' : 'A failover takes a few seconds. If it lasts longer, the cause is shown below.'}${outlook(seen)}</p></div></div>
+      <div class="head"><div><h1>${lost > 0 ? `${count(lost, 'node')} ${lost === 1 ? 'is' : 'are'} unreachable. ` : ''}${count(reachable.length, 'node')} ${reachable.length === 1 ? 'serves' : 'serve'} ${served === all.length ? `all ${number(all.length)}` : `${number(served)} of ${number(all.length)}`} partitions</h1>
+        <p>${served === all.length ? `Every ${lost > 0 ? 'other ' : ''}node accepts every call.` : 'A failover takes a few seconds. If it lasts longer, the cause is shown below.'}${outlook(seen)}</p></div></div>
+      ${seen.unread ? html`<p class="refused">This page lacks ${seen.unread}, which could not be read.</p>` : nothing}
       ${said.length + storages.length > 0 ? html`<ul class="problems">${storages}${said.map(([kind, text]) => html`<li class=${kind}><div><h2>${seen.node} says</h2><p>${text}</p></div></li>`)}</ul>` : nothing}
       <table class="fold">
         <thead><tr><th class="w10">Node</th><th class="w10">State</th><th>Address</th><th class="w6 late">Version</th><th class="n w5">Partitions</th><th class="n w5"><span class="hidden">Action</span></th></tr></thead>
         <tbody>${seen.nodes.map(row)}</tbody>
       </table>
-      ${loads(seen.nodes)}
+      ${loads(reachable)}
       ${outboxes(seen.outboxes)}
       <div class="two wide-left">
         <section class="part" aria-labelledby="map"><header><h2 id="map">Partitions by storage and node</h2><div class="keys"><span class="waiting">served</span><span class="dead cross">not served</span></div></header>${map(seen)}</section>

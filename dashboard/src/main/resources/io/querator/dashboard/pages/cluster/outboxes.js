@@ -31,9 +31,9 @@ function summary(outbox) {
     <td class="half"><b>${outbox.name}</b></td>
     <td class="half">${state(outbox)}</td>
     <td class="row">${outbox.table}</td>
-    <td class="n" data-l="Waiting">${figure(outbox.waiting ?? 0, counted)}</td>
+    <td class="n" data-l="Waiting">${outbox.error ? '?' : figure(outbox.waiting ?? 0, counted)}</td>
     <td class="n" data-l="Oldest">${figure(outbox.oldest_seconds ?? 0, span)}</td>
-    <td class="n" data-l="Refused">${figure(outbox.refused ?? 0, counted)}</td>
+    <td class="n" data-l="Refused">${outbox.error ? '?' : figure(outbox.refused ?? 0, counted)}</td>
   </tr>`;
 }
 

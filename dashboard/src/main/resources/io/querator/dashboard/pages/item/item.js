@@ -71,7 +71,7 @@ function ignoreRefusal(problem) {
 async function endedPart(query, signal) {
   const pivot = Number(query.get('part'));
   /** @type {import('../../types.js').QueuePartsResponse | undefined} */
-  const answer = await call('queue.parts', { queue_name: query.get('in'), id: query.get('of'), pivot, limit: 1 }, signal).catch(ignoreRefusal);
+  const answer = await call('queue.parts', { queue_name: query.get('in'), id: query.get('of'), pivot, limit: 1, state: query.get('state') ?? '' }, signal).catch(ignoreRefusal);
   return answer?.items?.find(one => (one.part ?? 0) === pivot);
 }
 
@@ -158,6 +158,10 @@ export function item({ path, query }, shell) {
     const links = html`<p>${parent}${id ? html`<a href=${link(['find'], { text: id, queue })}>Search all queues</a> · ` : nothing}<a href=${link(['queue', queue])}>Go to the queue</a></p>`;
     if (!part) {
       return nothingHere(visible(absence), html`${absence === GONE ? html`<p>It has ended or was deleted. Only a queue with the setting keep remembers completed and cancelled items.</p>` : nothing}${links}`);
+    }
+    if (!part.ended_at) {
+      const title = `Part ${part.part ?? 0} ${part.state === 'cancelled' ? 'was cancelled with its job' : 'ended after its job had stopped waiting'}`;
+      return nothingHere(title, html`<p>Nothing more is known, because <bdi>${visible(part.queue_name) || 'its queue'}</bdi> has not kept it.</p>${links}`);
     }
     const outcome = part.error || (part.result && (as ? part.result : 'The result is hidden.'));
     return nothingHere(

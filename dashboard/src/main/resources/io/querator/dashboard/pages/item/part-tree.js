@@ -26,6 +26,9 @@ const READ_MAX = 1000;
 /** The smallest width of a state in the bar, so that one dead part among 10,000 is visible. */
 const SHARE_MIN = 0.006;
 
+/** The states in which a part can have ended without a record in its parent. */
+const UNRECORDED = ['cancelled', 'gone'];
+
 /** @type {Record<string, string>} */
 const OBSTACLES = {
   part_missing: 'No longer exists.',
@@ -45,10 +48,10 @@ const sum = groups => groups.reduce((parts, group) => parts + (group.count ?? 0)
 const obstacle = (code = '') => (OBSTACLES[code] ? html`<b class="warn">${OBSTACLES[code]}</b> ` : nothing);
 
 /** The link names the parent, which knows the outcome even if the part's queue keeps nothing. @param {Level} level @param {Part} part */
-function partLink(level, { part = 0, origin, queue_name, dead_queue }) {
+function partLink(level, { part = 0, origin, queue_name, dead_queue, state, ended_at }) {
   const queue = dead_queue || queue_name;
   const to = origin && mayRead(queue) ? ['item', queue, origin] : ['item', level.queue_name];
-  return html`<a href=${link(to, { part, of: level.id, in: level.queue_name })}>Part ${part}</a>`;
+  return html`<a href=${link(to, { part, of: level.id, in: level.queue_name, state: !ended_at && UNRECORDED.includes(state) ? state : '' })}>Part ${part}</a>`;
 }
 
 /** @param {Part} part @param {boolean} hides */
@@ -59,7 +62,7 @@ const partDetails = (part, hides) => html`${obstacle(part.obstacle)}
 
 /** @param {Part} part */
 function partTime({ state, ended_at, until, since }) {
-  const [label, at] = ended_at ? ['ended', ended_at] : until && DEADLINES[state] ? [DEADLINES[state], until] : [state === 'dead' ? 'died' : 'began waiting', since];
+  const [label, at] = ended_at ? ['ended', ended_at] : until && DEADLINES[state] ? [DEADLINES[state], until] : [state === 'dead' ? 'died' : UNRECORDED.includes(state) ? 'ended' : 'began waiting', since];
   return at ? html`${label} ${time(moment(at))}` : nothing;
 }
 

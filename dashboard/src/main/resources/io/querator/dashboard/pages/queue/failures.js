@@ -39,11 +39,19 @@ const itemRow = info => found => {
   </tr>`;
 };
 
+/** Items that die at their first failure take their errors with them. @param {QueueOverview} line */
+function deadErrors({ dead, dead_queue, dead_hidden }) {
+  if (dead_hidden) {
+    return html`<p><b class="warn">Your key cannot read the dead-letter queue <bdi>${visible(dead_queue)}</bdi>,</b> so dead items and their errors are not shown.</p>`;
+  }
+  return dead > 0 ? html`<p><a class="button" href=${link(['dead', dead_queue])}>See the errors of ${count(dead, 'dead item')}</a></p>` : nothing;
+}
+
 /** @param {QueueOverview} line @param {QueueInfo} info */
 export function failures(line, info) {
   const { causes = [], examined = 0, sampled = false, items = [] } = line.failures ?? {};
   if (examined === 0) {
-    return nothing;
+    return deadErrors(line);
   }
   const shown = causes.slice(0, CAUSES_MAX);
   const others = examined - shown.reduce((sum, one) => sum + one.count, 0);

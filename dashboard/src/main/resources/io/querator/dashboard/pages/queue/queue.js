@@ -8,7 +8,8 @@ import { count, duration, number, span, visible } from '../../shared/format.js';
 import * as forms from '../../dialogs/queue-actions.js';
 import { LastRuns } from '../../shared/last-runs.js';
 import { flowSettings, whoIsNext } from './lineup.js';
-import { figure, flow, tag } from '../../shared/widgets.js';
+import { redrive } from '../../dialogs/redrive.js';
+import { deadQueueFlow, figure, flow, heldItems, tag } from '../../shared/widgets.js';
 import { failingEndpoints, pushSettings } from './push.js';
 import { SYSTEM, may } from '../../data/permissions.js';
 import { withCode } from '../../shared/problems.js';
@@ -23,7 +24,7 @@ import './chart.js';
 /** @typedef {import('../../types.js').Explained & {line: QueueOverview, history: import('../../types.js').QueueHistory, last: string, copies?: import('../../types.js').Subscription[]}} Seen */
 
 /** @type {Record<string, string>} what a reason is about, as a colour */
-const STATES = { leased: 'leased', scheduled: 'scheduled', retrying: 'retrying', failing: 'dead', not_served: 'dead', storage_away: 'dead', partition_failing: 'dead', partition_unreachable: 'dead', partition_unowned: 'dead', no_consumer: 'dead', dying: 'dead', paused: 'warn', tenant_paused: 'warn', schedule_missed: 'warn', too_many_holds: 'dead', group_blocked: 'dead', deliveries_held: 'warn', source_not_topic: 'warn', busy: 'leased', behind: 'warn', subscription_paused: 'warn', subscription_ended: 'warn', subscription_suspect: 'warn', on_hold: 'warn', outbox_held: 'warn', outbox_refused: 'dead', endpoint_resting: 'dead', endpoint_failing: 'warn', not_pushed: 'dead', push_stalled: 'dead', subscription_stalled: 'dead', transfer_stalled: 'dead', outbox_stalled: 'dead', in_flight: 'leased', unreadable: 'dead', steps_failing: 'warn', join_blocked: 'warn', schedule_blocked: 'dead', waiting_for_parts: 'scheduled', waiting_for_signal: 'scheduled', sleeping: 'scheduled' };
+const STATES = { leased: 'leased', scheduled: 'scheduled', retrying: 'retrying', failing: 'dead', not_served: 'dead', storage_away: 'dead', partition_failing: 'dead', partition_unreachable: 'dead', partition_unowned: 'dead', no_consumer: 'dead', dying: 'dead', dead_queue: 'dead', paused: 'warn', tenant_paused: 'warn', schedule_missed: 'warn', too_many_holds: 'dead', group_blocked: 'dead', deliveries_held: 'warn', source_not_topic: 'warn', busy: 'leased', behind: 'warn', subscription_paused: 'warn', subscription_ended: 'warn', subscription_suspect: 'warn', on_hold: 'warn', outbox_held: 'warn', outbox_refused: 'dead', endpoint_resting: 'dead', endpoint_failing: 'warn', not_pushed: 'dead', push_stalled: 'dead', subscription_stalled: 'dead', transfer_stalled: 'dead', outbox_stalled: 'dead', in_flight: 'leased', unreadable: 'dead', steps_failing: 'warn', join_blocked: 'warn', schedule_blocked: 'dead', waiting_for_parts: 'scheduled', waiting_for_signal: 'scheduled', sleeping: 'scheduled' };
 
 /** Reasons that somebody should do something about. */
 const BLOCKING = new Set(['paused', 'storage_away', 'not_served', 'partition_failing', 'no_consumer', 'dying', 'too_many_holds', 'group_blocked', 'source_not_topic', 'failing', 'on_hold', 'outbox_held', 'outbox_refused', 'not_pushed', 'push_stalled', 'subscription_stalled', 'transfer_stalled', 'outbox_stalled', 'unreadable', 'join_blocked', 'schedule_blocked']);
@@ -32,7 +33,7 @@ const BLOCKING = new Set(['paused', 'storage_away', 'not_served', 'partition_fai
 const LISTS = { leased: 'leased', retrying: 'retrying', scheduled: 'delayed', topic: 'kept', waiting_for_parts: 'waiting_for_parts', waiting_for_signal: 'waiting_for_signal', sleeping: 'sleeping' };
 
 /** Reasons whose advice is a command, which a link replaces here. */
-const LINKED = new Set(['group_blocked', 'join_blocked', 'schedule_blocked', 'waiting_for_parts', 'waiting_for_signal']);
+const LINKED = new Set(['dead_queue', 'group_blocked', 'join_blocked', 'schedule_blocked', 'waiting_for_parts', 'waiting_for_signal']);
 
 /** Reasons whose like are in the tables below. */
 const TABLED = new Set(['tenant_paused', 'tenant_limit', 'group', 'group_blocked', 'endpoint_resting', 'endpoint_failing']);
@@ -50,6 +51,7 @@ const reasons = (why, queue) => html`<section class=${why.reasons.some(reason =>
   ${fails(why) ? failures(why.line, why.info) : nothing}
   <ol>${told(why).map(
     reason => html`<li class=${STATES[reason.code] ?? 'waiting'}>${visible(reason.text)} <b>${LINKED.has(reason.code) ? nothing : withCode(reason.advice ?? '')}</b>
+      ${reason.code === 'dead_queue' ? html`<a href=${link(['dead', queue])}>See their errors</a>` : nothing}
       ${reason.id ? html`<a href=${link(['item', queue, reason.id])}>Open the job</a>` : nothing}
       ${LISTS[reason.code] ? html`<a href=${link(['queue', queue, LISTS[reason.code]])}>${reason.code === 'topic' ? 'See the kept items' : 'See them'}</a>` : nothing}</li>`,
   )}</ol>
@@ -95,13 +97,15 @@ function consumers({ holders = [], waiting_clients = [], line }) {
     <header><h2 id="consumers">${count(line.consumers, 'consumer')}</h2>${line.consumers > rows.length ? html`<span class="soft">${number(rows.length)} of them</span>` : nothing}</header>
     ${rows.length > 0
       ? html`<table><thead><tr><th>Client</th><th class="w6">Activity</th><th class="n w4">For</th></tr></thead><tbody>${rows}</tbody></table>`
-      : html`<p class="soft">No consumer is leasing items. A worker leases them like this:</p>
+      : line.is_dead_queue
+        ? html`<p class="soft">A dead-letter queue needs no consumer.</p>`
+        : html`<p class="soft">No consumer is leasing items. A worker leases them like this:</p>
           <pre class="load">${curl('queue.lease', { queue_name: line.queue_name, client_id: 'me', batch_size: 1, request_timeout: '5s' })}</pre>`}
   </section>`;
 }
 
-/** @param {QueueInfo} info */
-const facts = info => html`<section class="part" aria-labelledby="facts">
+/** @param {Seen} seen */
+const facts = ({ info, line }) => html`<section class="part" aria-labelledby="facts">
   <header><h2 id="facts">Settings</h2></header>
   <dl class="facts">
     ${info.namespace === SYSTEM ? nothing : html`<dt>Namespace</dt><dd><bdi>${info.namespace}</bdi></dd>`}
@@ -111,7 +115,7 @@ const facts = info => html`<section class="part" aria-labelledby="facts">
     ${keeps(info) ? html`<dt>Ended items</dt><dd><a href=${link(['queue', info.queue_name, 'kept'])}>kept</a> for ${duration(info.keep ?? '')}${info.topic ? '; this is a topic' : ''}</dd>` : nothing}
     ${info.failure_handlers ? html`<dt>Failure handlers</dt><dd><bdi>${info.failure_handlers.map(one => `${one.kind}${one.final ? ' (final)' : ''}`).join(', ')}</bdi></dd>` : nothing}
     ${info.topic ? nothing : html`<dt>Attempts</dt><dd>${info.max_attempts ? `${number(info.max_attempts)}, then dead-lettered` : 'no limit'}</dd>`}
-    <dt>Dead items go</dt><dd>${info.dead_queue ? html`to <a href=${link(['dead', info.dead_queue])}>${info.dead_queue}</a>` : info.dead_queue === '' ? html`<b class="warn">nowhere: they are deleted</b>` : 'to a dead-letter queue, once there is one'}</dd>
+    <dt>Dead items go</dt><dd>${info.dead_queue ? html`to <a href=${link(['dead', info.dead_queue])}>${info.dead_queue}</a>` : info.dead_queue === '' ? html`<b class="warn">nowhere: they are deleted</b>` : line.is_dead_queue ? 'to no other queue' : 'to a dead-letter queue, once there is one'}</dd>
     ${info.retry_delay && !info.topic ? html`<dt>Retried</dt><dd>after up to ${duration(info.retry_delay)}${info.retry_factor ? `, times ${info.retry_factor} for each failure` : ''}</dd>` : nothing}
     ${info.strict_order ? html`<dt>Strict order</dt><dd>items with a group never die</dd>` : nothing}
     ${flowSettings(info.flow)}
@@ -131,8 +135,11 @@ function actions({ line, info, reasons: why }) {
     ['queue.resume', '', 'Resume…', () => forms.resume(queue)],
     ['queue.clear', 'harm', 'Remove items…', () => forms.clear(line)],
     ['queues.delete', 'harm', 'Delete…', () => forms.remove(line)],
-    ['queue.produce', 'first', 'Produce an item…', () => forms.produce(queue)],
+    ['queue.produce', line.is_dead_queue ? '' : 'first', 'Produce an item…', () => forms.produce(queue)],
   ];
+  if (line.is_dead_queue && heldItems(line) > 0 && may('queue.produce')) {
+    all.push(['queue.redrive', 'first', 'Redrive…', () => redrive(queue)]);
+  }
   return html`<div class="buttons"><a class="button" href=${link(['queue', queue, info.topic ? 'kept' : 'items'])}>Items</a>
     ${info.push ? html`<a class="button" href=${link(['queue', queue, 'deliveries'])}>Deliveries</a>` : nothing}
     ${all.filter(([name]) => name !== hidden && may(name, info)).map(([, style, label, act]) => html`<button class="button ${style}" @click=${act}>${label}</button>`)}</div>`;
@@ -185,7 +192,7 @@ export function queue({ path, query }, shell) {
     load: async signal => {
       const why = await call('queue.explain', { queue_name: name, history: REACHES[last].history }, signal);
       // The list needs all partitions, and the page must still explain why one is unavailable.
-      const copies = keeps(why.info) && !why.figures.not_served ? ((await call('subscriptions.list', { queue_name: name }, signal)).items ?? []) : undefined;
+      const copies = keeps(why.info) && !why.partitions?.some((/** @type {QueuePartition} */ one) => one.not_served) ? ((await call('subscriptions.list', { queue_name: name }, signal)).items ?? []) : undefined;
       void lastRuns.refresh(why, signal, shell.draw);
       return { ...why, copies, last, line: whole(why.figures) };
     },
@@ -198,7 +205,7 @@ export function queue({ path, query }, shell) {
           <div><p class="crumb"><a href=${link(['queues'])}>Queues</a></p><h1><bdi>${name}</bdi> ${line.notices?.map(tag)}</h1></div>
           ${actions(seen)}
         </div>
-        ${info.topic ? topicFlow(line, info) : flow(line)}
+        ${info.topic ? topicFlow(line, info) : line.is_dead_queue ? deadQueueFlow(line) : flow(line)}
         ${reasons(seen, name)}
         ${info.topic ? copies : nothing}
         ${failingEndpoints(seen.push)}
@@ -206,7 +213,7 @@ export function queue({ path, query }, shell) {
         ${charts(seen, choose)}
         ${schedules(seen, lastRuns)}
         ${info.topic ? nothing : copies}
-        <div class="two wide-left"><div>${partitions(seen.partitions ?? [])}${info.topic ? nothing : facts(info)}</div>${info.topic ? facts(info) : consumers(seen)}</div>`;
+        <div class="two wide-left"><div>${partitions(seen.partitions ?? [])}${info.topic ? nothing : facts(seen)}</div>${info.topic ? facts(seen) : consumers(seen)}</div>`;
     },
   };
 }

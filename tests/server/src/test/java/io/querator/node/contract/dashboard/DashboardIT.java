@@ -679,6 +679,7 @@ class DashboardIT {
   @Tag("long")
   void pagesAreAccessibleAndNeedFewCalls() throws IOException {
     tab.open("#/"); // a tab asks once who the caller is
+    page.getByLabel("Refresh interval").selectOption("0"); // The top bar would make calls too.
     for (String hash : pages()) {
       // The cluster page also reads the notices about storages, and the outboxes.
       assertThat(tab.callsOf(hash)).as(hash).isEqualTo(hash.equals("#/cluster") ? 3 : 1);
@@ -687,6 +688,9 @@ class DashboardIT {
     tab.open("#/queues");
     tab.press("New queue");
     tab.assertFits("a question");
+    page.keyboard().press("Escape");
+    page.setViewportSize(1280, 900);
+    page.getByLabel("Refresh interval").selectOption("");
   }
 
   @Test
@@ -832,6 +836,7 @@ class DashboardIT {
       tab.open("#/access");
       tab.awaitText("This page needs the permission apikey.list");
       assertThat(page.context().cookies()).isEmpty();
+      tab.load(server.uri()); // The top bar must not ask a node that has stopped.
     }
   }
 
