@@ -2,6 +2,7 @@ package io.querator.node.contract;
 
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
+import com.microsoft.playwright.Browser.NewPageOptions;
 import com.microsoft.playwright.BrowserType.LaunchOptions;
 import com.microsoft.playwright.Page;
 import com.microsoft.playwright.Playwright;
@@ -62,7 +63,16 @@ public final class Browser implements AutoCloseable {
 
   /// A tab that shares nothing with others, for the caller to close.
   public Page newPage() {
-    Page page = chromium.newPage();
+    return newPage(new NewPageOptions());
+  }
+
+  /// Like [#newPage], for a server whose certificate the test has made.
+  public Page newPageForAnyCertificate() {
+    return newPage(new NewPageOptions().setIgnoreHTTPSErrors(true));
+  }
+
+  private Page newPage(NewPageOptions options) {
+    Page page = chromium.newPage(options);
     page.setDefaultTimeout((double) PATIENCE.toMillis());
     return page;
   }

@@ -17,7 +17,7 @@ import java.util.Optional;
 import java.util.function.UnaryOperator;
 
 /// A real load balancer in front of three nodes, set up as this project's documents say.
-final class Balancer implements AutoCloseable {
+public final class Balancer implements AutoCloseable {
   private static final Path REPOSITORY = Path.of("../..");
   private static final List<String> NODES = List.of("node-a:2319", "node-b:2319", "node-c:2319");
 
@@ -93,7 +93,7 @@ final class Balancer implements AutoCloseable {
   }
 
   /// @param change what is different from the example
-  static Optional<Balancer> nginx(List<Integer> nodes, UnaryOperator<String> change)
+  public static Optional<Balancer> nginx(List<Integer> nodes, UnaryOperator<String> change)
       throws IOException {
     Optional<String> program = program("nginx");
     if (program.isEmpty()) {
@@ -149,7 +149,7 @@ final class Balancer implements AutoCloseable {
     return InstalledPrograms.find(name).map(Path::toString);
   }
 
-  URI uri() {
+  public URI uri() {
     return URI.create("http://127.0.0.1:" + port);
   }
 
