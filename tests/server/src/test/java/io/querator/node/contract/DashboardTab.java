@@ -61,9 +61,8 @@ public final class DashboardTab {
       })
       """;
 
-  /// The dashboard refreshes a page after twenty times as long as the last load took, so one load
-  /// of three seconds would use up [Browser#PATIENCE]. It is the slow loads that lack the errors or
-  /// a node's notices. This script keeps the refresh interval at its default of five seconds.
+  /// After a slow load, the dashboard waits for up to ten seconds before it refreshes a page. This
+  /// script keeps the interval at its default of five seconds, so that tests wait less.
   private static final String NO_REFRESH_BACK_OFF =
       """
       const schedule = window.setTimeout;

@@ -714,7 +714,7 @@ class DashboardIT {
     keyboard.type("\nk\n");
 
     assertThat(queue.leaseOne().getKind()).isEqualTo("k");
-    focused.waitFor();
+    page.locator("main:focus").waitFor();
   }
 
   @Test
