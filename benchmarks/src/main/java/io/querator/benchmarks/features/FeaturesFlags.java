@@ -37,7 +37,7 @@ public final class FeaturesFlags {
   @Option(
       names = "--payload",
       paramLabel = "BYTES,…",
-      description = "the sizes of the payloads, 10 to 100000; default 100,10000")
+      description = "the sizes of the payloads, 10 to 40000; default 100,10000")
   private String payloads = "100,10000";
 
   @Option(

@@ -10,13 +10,15 @@ import java.util.stream.IntStream;
 /// The producers and consumers of one trial share it, so its state is guarded by its monitor.
 final class Ledger {
   static final int NUMBER_DIGITS = 9;
-  static final int PAYLOAD_BYTES_MAX = 100_000;
+
+  /// A batch of such payloads fits into the 5 MB of a produce request.
+  static final int PAYLOAD_BYTES_MAX = 40_000;
 
   /// Payloads are different slices of random letters, because a database would compress a payload
   /// that repeats itself or its neighbours to almost nothing.
   private static final String LETTERS =
       new Random(1)
-          .ints(20 * PAYLOAD_BYTES_MAX, 'a', 'z' + 1)
+          .ints(50 * PAYLOAD_BYTES_MAX, 'a', 'z' + 1)
           .collect(StringBuilder::new, StringBuilder::appendCodePoint, StringBuilder::append)
           .toString();
 
