@@ -2119,7 +2119,7 @@ components:
               value: {"code": 403, "code_text": "Forbidden", "message": "access denied; the request comes from another site", "details": {"reason": "foreign-site"}}
             another-name:
               value: {"code": 403, "code_text": "Forbidden", "message": "access denied; 'evil.example' is not a name of this node, see access.hosts", "details": {"reason": "foreign-host"}}
-            shutting-down:
+            queue-shutting-down:
               value: {"code": 453, "code_text": "Request Failed", "message": "queue is shutting down"}
             no-namespace:
               value: {"code": 453, "code_text": "Request Failed", "message": "namespace does not exist; 'eu' was not found"}
