@@ -3881,7 +3881,7 @@ components:
               value: {"code": 453, "code_text": "Request Failed", "message": "namespace does not exist; 'eu' was not found"}
             nothing-there:
               value: {"code": 454, "code_text": "Retry Request", "message": "request timeout; no items are in the queue, try again", "details": {"outcome": "not-executed"}}
-            shutting-down:
+            leaving:
               value: {"code": 454, "code_text": "Retry Request", "message": "service is shutting down", "details": {"outcome": "not-executed"}}
             overloaded:
               value: {"code": 454, "code_text": "Retry Request", "message": "queue is overloaded; try again later", "details": {"outcome": "not-executed"}}
