@@ -80,7 +80,7 @@ final class FirstMinuteIT {
                 readme.substring(
                     readme.indexOf("## A short tour"), readme.indexOf("If the program fails"))));
 
-    assertThat(printed).contains("sent to ann@example.com", "sent to bob@example.com", "WAITING");
+    assertThat(printed).contains("sent {\"to\": \"ann\"}", "sent {\"to\": \"bob\"}", "WAITING");
   }
 
   @Test

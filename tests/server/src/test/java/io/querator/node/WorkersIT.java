@@ -4,7 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import io.querator.client.QueratorClient;
-import io.querator.client.message.QueueClearRequest;
 import io.querator.client.message.QueueInfo;
 import io.querator.client.message.QueueProduceItem;
 import io.querator.client.message.QueueProduceRequest;
@@ -22,12 +21,13 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.Locale;
-import java.util.Map;
-import java.util.stream.IntStream;
+import java.util.UUID;
+import java.util.regex.Pattern;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.api.parallel.Execution;
@@ -40,77 +40,61 @@ import org.junit.jupiter.params.provider.EnumSource;
 @ExtendWith(SharedServer.class)
 final class WorkersIT {
   private static final Path MANUAL = Path.of("../../docs/guides/workers.md");
-  private static final int LINES_MAX = 39;
   private static final Duration PATIENCE = Duration.ofSeconds(60);
+  private static final String LOOP = "while True:\n    for item";
 
-  /// Workers extend it every two seconds, and may be held up for the rest.
-  private static final Duration LEASE = Duration.ofSeconds(12);
-
-  /// A program, what to put into it so that a test decides when a job ends, and what makes it
-  /// quick.
+  /// Each has a replacement for the manual's job, which ends when there is a file of the job's
+  /// name.
   private enum Language {
     PYTHON(
         "python3",
-        "print(\"done\", base64.b64decode(item.get(\"bytes\", \"\")).decode(), flush=True)",
+        "print(\"sent to\", item[\"json\"][\"to\"])",
         """
-        name = base64.b64decode(item["bytes"]).decode()
-            print("begin", name, flush=True)
-            while not os.path.exists(name): time.sleep(0.05)
-            print("end", name, flush=True)
-            if name == "bad": raise ValueError(name)\
-        """,
-        "EXTEND, GRACE = 20, 8",
-        "EXTEND, GRACE = 2, 1"),
+        print("begin", to := item["json"]["to"])
+                    while not os.path.exists(to): time.sleep(0.05)\
+        """),
+    PHP(
+        "php",
+        "echo \"sent to {$job['to']}\\n\";",
+        "echo \"begin {$job['to']}\\n\"; while (!file_exists($job['to'])) usleep(50000);"),
     BASH(
         "bash",
-        "echo \"done $(cat)\"",
-        """
-        name=$(cat)
-          echo "begin $name"
-          until [ -e "$name" ]; do sleep 0.05; done
-          echo "end $name"
-          [ "$name" != bad ]\
-        """,
-        "extend=20 grace=8",
-        "extend=2 grace=1");
+        "echo \"sent to $to\"",
+        "echo \"begin $to\" && until [ -e \"$to\" ]; do sleep 0.05; done");
 
     private final String program;
     private final String job;
     private final String gatedJob;
-    private final String times;
-    private final String shortTimes;
 
-    Language(String program, String job, String gatedJob, String times, String shortTimes) {
+    Language(String program, String job, String gatedJob) {
       this.program = program;
       this.job = job;
       this.gatedJob = gatedJob;
-      this.times = times;
-      this.shortTimes = shortTimes;
     }
 
-    /// The program as the page shows it.
-    private String text() throws IOException {
-      String page = Files.readString(MANUAL);
-      String begin = "```" + name().toLowerCase(Locale.ROOT) + "\n";
-      int from = page.indexOf(begin) + begin.length();
-      return page.substring(from, page.indexOf("```", from));
+    private List<String> blocks() throws IOException {
+      return Pattern.compile("(?s)```" + name().toLowerCase(Locale.ROOT) + "\n(.*?)```")
+          .matcher(Files.readString(MANUAL))
+          .results()
+          .map(block -> block.group(1))
+          .toList();
     }
 
-    /// The program with jobs that end when there is a file of their name.
-    private String gated() throws IOException {
-      assertThat(text()).containsOnlyOnce(job).containsOnlyOnce(times);
-      return text().replace(job, gatedJob).replace(times, shortTimes);
+    private String smallest() throws IOException {
+      return blocks().getFirst();
+    }
+
+    private String gated(String text) {
+      return replace(text, job, gatedJob);
     }
   }
 
-  @TempDir private static Path directory;
   private static TestServer node;
   private static QueratorClient client;
 
+  private final String queue = "emails-" + UUID.randomUUID();
   private final List<Process> workers = new ArrayList<>();
-  private final List<Path> outputs = new ArrayList<>();
-  private Path folder = directory;
-  private String queue = "";
+  @TempDir private Path folder;
 
   @BeforeAll
   static void connect(TestServer shared) {
@@ -131,141 +115,146 @@ final class WorkersIT {
     }
   }
 
-  @ParameterizedTest
-  @EnumSource
-  @Execution(ExecutionMode.CONCURRENT)
-  void aWorkerDoesItsWorkAndEndsWhenItIsTold(Language language) throws Exception {
-    prepare("plain", language);
-    produce("ä 1", "2", "3");
-
-    Process worker = start(language, language.text());
-    await().atMost(PATIENCE).until(() -> items().isEmpty());
-    worker.destroy(); // SIGTERM
-
-    assertThat(worker.waitFor(PATIENCE)).isTrue();
-    assertThat(worker.exitValue()).isZero();
-    assertThat(output()).containsExactly("done ä 1", "done 2", "done 3");
-    assertThat(language.text().lines().count()).isLessThanOrEqualTo(LINES_MAX);
+  @Test
+  void theFirstWorkerHasAtMostTwentyShortLines() throws IOException {
+    assertThat(Language.PYTHON.smallest().lines())
+        .hasSizeLessThanOrEqualTo(20)
+        .allMatch(line -> line.length() <= 100);
   }
 
   @ParameterizedTest
   @EnumSource
   @Execution(ExecutionMode.CONCURRENT)
-  void nothingIsLostOrDoneTwiceButWhatAKilledWorkerHeld(Language language) throws Exception {
-    prepare("killed", language);
-    List<String> names = IntStream.range(0, 12).mapToObj(i -> "item-" + i).toList();
-    String held = names.get(3);
-    for (String name : names) {
-      if (!name.equals(held)) {
-        open(name);
-      }
-    }
-    produce(names.toArray(String[]::new));
+  void retriesAFailureAndResendsACallWhoseResponseIsLost(Language language) throws Exception {
+    createQueue("1m");
+    produce(job("ann"), "not JSON", job("bö"));
+    try (CutProxy proxy = CutProxy.before(node.uri().toString())) {
+      proxy.arm(CutProxy.Fault.LOSE_ANSWER, "/v1/queue.complete");
 
-    Process killed = start(language, language.gated());
-    awaitOutput("begin " + held, 1);
-    killed.destroyForcibly(); // kill -9
-    List<Process> others =
-        List.of(start(language, language.gated()), start(language, language.gated()));
-    awaitOutput("begin " + held, 2);
-    open(held);
-    await().atMost(PATIENCE).until(() -> items().isEmpty());
-    for (Process other : others) {
-      other.destroy();
-      assertThat(other.waitFor(PATIENCE)).isTrue();
-      assertThat(other.exitValue()).isZero();
-    }
+      start(language, language.smallest(), urlThrough(proxy));
+      proxy.awaitSeen();
+      awaitOutput("sent to bö", 1);
 
-    List<String> begun = new ArrayList<>(names);
-    begun.add(held);
-    assertThat(output())
-        .filteredOn(line -> line.startsWith("begin"))
-        .containsExactlyInAnyOrderElementsOf(begun.stream().map(name -> "begin " + name).toList());
-    assertThat(output()).containsAll(names.stream().map(name -> "end " + name).toList());
+      await().atMost(PATIENCE).until(() -> items().isEmpty());
+      assertThat(output())
+          .filteredOn(line -> line.startsWith("sent"))
+          .containsExactly("sent to ann", "sent to bö");
+      assertThat(client.listScheduled(listRequest()).getItemsList())
+          .singleElement()
+          .matches(item -> item.getAttempts() == 1 && !item.getError().isEmpty());
+    }
   }
 
   @ParameterizedTest
   @EnumSource
   @Execution(ExecutionMode.CONCURRENT)
-  void anItemIsHeldAsLongAsItsJobTakesUnlessItIsLost(Language language) throws Exception {
-    prepare("long", language);
-    produce("long");
+  void completesAJobThatHasOutlastedItsLease(Language language) throws Exception {
+    createQueue("1s");
+    produce(job("slow"));
+    start(language, language.gated(language.smallest()), node.uri().toString());
+    awaitOutput("begin slow", 1);
+    await().atMost(PATIENCE).until(() -> items().stream().noneMatch(StorageItem::getIsLeased));
 
-    start(language, language.gated());
+    open("slow");
+    produce(job("next"));
+
+    awaitOutput("begin next", 1);
+    assertThat(output()).containsExactly("begin slow", "begin next");
+  }
+
+  @Test
+  @Execution(ExecutionMode.CONCURRENT)
+  void heartbeatsKeepTheLeaseOfALongJob() throws Exception {
+    createQueue("8s");
+    produce(job("long"));
+    start(Language.PYTHON, withHeartbeats(), node.uri().toString());
     awaitOutput("begin long", 1);
     long first = deadline();
-    await().atMost(PATIENCE).until(() -> deadline() > first + LEASE.toSeconds());
+
+    await().atMost(PATIENCE).until(() -> deadline() > first + 8);
+
     assertThat(items()).extracting(StorageItem::getAttempts).containsExactly(1);
-    client.clear(
-        QueueClearRequest.newBuilder()
-            .setQueueName(queue)
-            .setQueue(true)
-            .setDestructive(true)
-            .build());
-    produce("after");
-
-    awaitOutput("begin after", 1);
-    assertThat(output()).containsExactly("begin long", "begin after");
+    open("long");
+    await().atMost(PATIENCE).until(() -> items().isEmpty());
   }
 
-  @ParameterizedTest
-  @EnumSource
+  @Test
   @Execution(ExecutionMode.CONCURRENT)
-  void whatDoesNotEndInTimeIsReleasedAndWhatFailsIsRetried(Language language) throws Exception {
-    prepare("stopped", language);
-    open("bad");
-    produce("bad", "endless");
+  void aStopLetsTheCurrentJobFinishAndStartsNoOther() throws Exception {
+    createQueue("1m");
+    produce(job("current"), job("other"));
+    Process worker = start(Language.PYTHON, withGracefulStop(), node.uri().toString());
+    awaitOutput("begin current", 1);
 
-    Process worker = start(language, language.gated());
-    awaitOutput("begin endless", 1);
     worker.destroy();
+    open("current");
 
-    assertThat(worker.waitFor(PATIENCE)).isTrue();
-    assertThat(worker.exitValue()).isZero();
-    assertThat(items()).noneMatch(StorageItem::getIsLeased);
-    assertThat(items()).extracting(StorageItem::getAttempts).containsExactly(0, 1);
-    assertThat(items().getLast().getError()).isNotEmpty();
+    assertExitsNormally(worker);
+    assertThat(output()).containsExactly("begin current");
+    assertThat(items()).extracting(StorageItem::getAttempts).containsExactly(0);
   }
 
-  @ParameterizedTest
-  @EnumSource
+  @Test
   @Execution(ExecutionMode.CONCURRENT)
-  void aReleaseWhoseResponseIsLostLeavesTheNextWorkerItsLease(Language language) throws Exception {
-    prepare("released", language);
-    produce("endless");
+  void aResentReleaseUsesNoAttemptAndLeavesTheNextWorkerItsLease() throws Exception {
+    createQueue("1m");
+    produce(job("endless"));
     try (CutProxy proxy = CutProxy.before(node.uri().toString())) {
-      proxy.arm(CutProxy.Fault.LOSE_ANSWER, "/v1/queue.release");
-      String url = proxy.through(node.uri().resolve("/").toString()).replaceFirst("/$", "");
-      Process stopped = start(language, language.gated(), url);
+      proxy.arm(CutProxy.Fault.HOLD_ANSWER, "/v1/queue.release");
+      Process stopped = start(Language.PYTHON, withGracefulStop(), urlThrough(proxy));
       awaitOutput("begin endless", 1);
-      open("short");
-      produce("short");
-      start(language, language.gated());
-      await().atMost(PATIENCE).until(() -> items().size() == 1); // The second worker now waits.
+      start(Language.PYTHON, withHeartbeats(), node.uri().toString());
 
       stopped.destroy();
       proxy.awaitSeen();
       awaitOutput("begin endless", 2);
+      proxy.letGo();
 
-      assertThat(stopped.waitFor(PATIENCE)).isTrue();
-      assertThat(stopped.exitValue()).isZero();
-      assertThat(items()).singleElement().matches(StorageItem::getIsLeased);
-      assertThat(output())
-          .containsExactly("begin endless", "begin short", "end short", "begin endless");
+      assertExitsNormally(stopped);
+      assertThat(items())
+          .singleElement()
+          .matches(item -> item.getIsLeased() && item.getAttempts() == 1);
     }
   }
 
-  private void prepare(String name, Language language) throws IOException {
-    for (String program : List.of("curl", "jq", language.program)) {
-      InstalledPrograms.assume(program);
-    }
-    queue = name + "-" + language;
-    folder = Files.createDirectory(directory.resolve(queue));
+  /// The first worker with the loop of the second step, which sends a heartbeat every second.
+  private static String withHeartbeats() throws IOException {
+    List<String> blocks = Language.PYTHON.blocks();
+    String text = blocks.getFirst().substring(0, blocks.getFirst().indexOf(LOOP)) + blocks.get(1);
+    return Language.PYTHON.gated(replace(text, "sleep(20)", "sleep(1)"));
+  }
+
+  private static String withGracefulStop() throws IOException {
+    String stop = Language.PYTHON.blocks().get(2);
+    return replace(withHeartbeats(), LOOP, stop + LOOP.replace("True", "not stopping"));
+  }
+
+  private static String replace(String text, String part, String replacement) {
+    assertThat(text).containsOnlyOnce(part);
+    return text.replace(part, replacement);
+  }
+
+  private static String job(String to) {
+    return "{\"to\": \"" + to + "\"}";
+  }
+
+  private static String urlThrough(CutProxy proxy) {
+    return proxy.through(node.uri().resolve("/").toString()).replaceFirst("/$", "");
+  }
+
+  private static void assertExitsNormally(Process worker) throws InterruptedException {
+    assertThat(worker.waitFor(PATIENCE)).isTrue();
+    assertThat(worker.exitValue()).isZero();
+  }
+
+  private void createQueue(String leaseTimeout) {
     client.createQueue(
         QueueInfo.newBuilder()
             .setQueueName(queue)
-            .setLeaseTimeout(LEASE.toSeconds() + "s")
-            .setExpireTimeout("1h")
+            .setLeaseTimeout(leaseTimeout)
+            .setExpireTimeout("720h")
+            .setRetryDelay("100h")
+            .setRetryDelayMax("100h")
             .setRequestedPartitions(1)
             .build());
   }
@@ -278,11 +267,12 @@ final class WorkersIT {
     client.produce(request.build());
   }
 
-  /// Those that are left, in their order.
+  private StorageItemsListRequest listRequest() {
+    return StorageItemsListRequest.newBuilder().setQueueName(queue).build();
+  }
+
   private List<StorageItem> items() {
-    return client
-        .listItems(StorageItemsListRequest.newBuilder().setQueueName(queue).build())
-        .getItemsList();
+    return client.listItems(listRequest()).getItemsList();
   }
 
   private long deadline() {
@@ -293,29 +283,31 @@ final class WorkersIT {
     Files.createFile(folder.resolve(name));
   }
 
-  private Process start(Language language, String text) throws IOException {
-    return start(language, text, node.uri().toString());
-  }
-
   private Process start(Language language, String text, String url) throws IOException {
-    Path program = Files.writeString(folder.resolve("worker-" + workers.size()), text);
+    List.of("curl", "jq", language.program).forEach(InstalledPrograms::assume);
+    Path program = folder.resolve("worker-" + workers.size());
+    Files.writeString(program, replace(text, "emails", queue));
     ProcessBuilder builder =
-        new ProcessBuilder(language.program, program.toString()).directory(folder.toFile());
-    builder.environment().putAll(Map.of("QUERATOR_URL", url, "QUEUE", queue));
-    builder.redirectError(ProcessBuilder.Redirect.appendTo(folder.resolve("errors").toFile()));
-    // Each its own: a program may write a line in pieces.
-    Path output = folder.resolve("output-" + workers.size());
-    builder.redirectOutput(output.toFile());
+        new ProcessBuilder(language.program, program.toString())
+            .directory(folder.toFile())
+            .redirectError(ProcessBuilder.Redirect.appendTo(folder.resolve("errors").toFile()))
+            // Each worker has its own file, because a program may write a line in pieces.
+            .redirectOutput(outputOf(workers.size()).toFile());
+    builder.environment().put("QUERATOR_URL", url);
+    builder.environment().put("PYTHONUNBUFFERED", "1");
     Process worker = builder.start();
     workers.add(worker);
-    outputs.add(output);
     return worker;
+  }
+
+  private Path outputOf(int worker) {
+    return folder.resolve("output-" + worker);
   }
 
   private List<String> output() throws IOException {
     List<String> lines = new ArrayList<>();
-    for (Path output : outputs) {
-      lines.addAll(Files.readAllLines(output));
+    for (int i = 0; i < workers.size(); i++) {
+      lines.addAll(Files.readAllLines(outputOf(i)));
     }
     return lines;
   }
