@@ -39,12 +39,12 @@ func newClient() (*api.Client, error) {
 }
 
 // enqueue adds a job and returns its id. A node remembers the idempotency key for longer than the request is resent.
-func enqueue(ctx context.Context, client *api.Client, queue string, payload []byte) (string, error) {
+func enqueue(ctx context.Context, client *api.Client, queue string, payload any) (string, error) {
 	ctx, cancel := context.WithTimeout(ctx, time.Minute)
 	defer cancel()
 	reply, err := call[api.Reply](ctx, client.QueueProduce, api.QueueProduceRequest{
 		QueueName:      queue,
-		Items:          []api.QueueProduceItem{{Bytes: &payload}},
+		Items:          []api.QueueProduceItem{{Json: payload}},
 		IdempotencyKey: new(rand.Text()),
 	})
 	if err != nil || reply.Ids == nil { // After a resend, the job is stored but its id may be unknown.
@@ -53,27 +53,18 @@ func enqueue(ctx context.Context, client *api.Client, queue string, payload []by
 	return (*reply.Ids)[0], nil
 }
 
-// callOnce invokes a method of the generated client, and reads its response.
-func callOnce[Result, Params, Body any](
-	ctx context.Context,
-	method func(context.Context, *Params, Body, ...api.RequestEditorFn) (*http.Response, error),
-	body Body,
-) (result Result, err error) {
-	response, err := method(ctx, nil, body)
-	if err == nil {
-		err = read(response, &result)
-	}
-	return result, err
-}
-
-// call is like callOnce, but repeats the request after temporary failures until the context ends.
+// call invokes a method of the generated client. It repeats the request after temporary failures until the context ends.
 func call[Result, Params, Body any](
 	ctx context.Context,
 	method func(context.Context, *Params, Body, ...api.RequestEditorFn) (*http.Response, error),
 	body Body,
 ) (Result, error) {
 	for {
-		result, err := callOnce[Result](ctx, method, body)
+		var result Result
+		response, err := method(ctx, nil, body)
+		if err == nil {
+			err = read(response, &result)
+		}
 		if err == nil || errors.Is(err, errRefused) || ctx.Err() != nil {
 			return result, err
 		}
@@ -96,10 +87,7 @@ func read(response *http.Response, result any) error {
 	if status == http.StatusOK {
 		return json.Unmarshal(body, result)
 	}
-	// The node may still hold a long poll whose connection has broken.
-	var reply api.Reply
-	isPolling := json.Unmarshal(body, &reply) == nil && orZero(reply.Details)["reason"] == "duplicate-client"
-	if isPolling || status == statusRetry || status == statusFailed || status >= http.StatusInternalServerError {
+	if status == statusRetry || status == statusFailed || status >= http.StatusInternalServerError {
 		return fmt.Errorf("status %d: %.500s", status, body)
 	}
 	return fmt.Errorf("%w with status %d: %.500s", errRefused, status, body)

@@ -17,9 +17,14 @@ import (
 
 const queue = "greetings"
 
-func greet(_ context.Context, item api.QueueLeaseItem) error {
-	_, err := fmt.Printf("Hello, %s\n", orZero(item.Bytes))
-	return err
+func greet(_ context.Context, item api.QueueLeaseItem) (string, error) {
+	name, ok := item.Json.(string)
+	if !ok {
+		return "", fmt.Errorf("%w: the payload must be a name", ErrPermanent)
+	}
+	greeting := "Hello, " + name
+	_, err := fmt.Println(greeting)
+	return greeting, err
 }
 
 func main() {
@@ -39,12 +44,12 @@ func run(names []string) error {
 		return err
 	}
 	for _, name := range names {
-		id, err := enqueue(ctx, client, queue, []byte(name))
+		id, err := enqueue(ctx, client, queue, name)
 		if err != nil {
 			return err
 		}
 		log.Println("enqueued", id)
 	}
-	worker := Worker{Client: client, Queue: queue, Handle: greet, Lease: time.Minute, Grace: 8 * time.Second}
-	return worker.Run(ctx)
+	pool := Pool{Client: client, Queue: queue, Handle: greet, Size: 4, Lease: time.Minute, Grace: 8 * time.Second}
+	return pool.Run(ctx)
 }
