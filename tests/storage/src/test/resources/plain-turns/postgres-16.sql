@@ -6,7 +6,7 @@ WITH f AS MATERIALIZED (SELECT 1 FROM querator.fence WHERE partition = ? AND epo
 
 WITH f AS MATERIALIZED (SELECT 1 FROM querator.fence WHERE partition = ? AND epoch = ? AND incarnation = ? AND concat(extract(epoch FROM pg_postmaster_start_time()), '/', tableoid) = ? FOR SHARE), o AS (DELETE FROM querator.q_aaaaaaaaaaaah USING f WHERE position = ANY (?) RETURNING 1), r AS (INSERT INTO querator.q_aaaaaaaaaaaah (position, placed_at, created_at, expire_at, due_at, attempts, max_attempts, source_id, kind, reference, encoding, payload, extra) SELECT t.position, t.placed_at, m.created_at, coalesce(t.expire_at, m.expire_at), t.due_at, t.attempts,
   m.max_attempts, coalesce(t.source_id, m.source_id), m.kind, m.reference, m.encoding, m.payload,
-  CASE WHEN t.noted IS NULL OR m.extra IS NULL THEN coalesce(t.noted, m.extra) ELSE (
+  CASE WHEN t.noted IS NULL OR m.extra IS NULL OR t.releases = 0 AND octet_length(m.extra) <= 8192 THEN coalesce(t.noted, m.extra) ELSE (
     SELECT convert_to((j.noted || CASE jsonb_typeof(j.stored) WHEN 'object' THEN j.stored
       ELSE to_jsonb(jsonb_typeof(j.stored)::integer) END || (j.noted - '{origin,first_leased_at_micros,produced_at_micros}'::text[])
       || CASE WHEN t.releases IS NULL THEN '{}' ELSE jsonb_build_object('releases',

@@ -419,8 +419,8 @@ public final class ChainTurn {
     });
     if (!withExtra.isEmpty()) {
       reserveExtras(withExtra.stream());
-      extras(unread)
-          .forEach((position, extra) -> requireNonNull(departures.get(position)).extra = extra);
+      readExtras(
+          unread, (position, stored) -> requireNonNull(departures.get(position)).setExtra(stored));
     }
   }
 
@@ -469,16 +469,20 @@ public final class ChainTurn {
 
   /// Reads the `extra` of stored rows, by position. Blocks.
   public Map<Long, ItemExtra> extras(List<Long> positions) {
-    long[] sorted = positions.stream().mapToLong(Long::longValue).sorted().distinct().toArray();
     Map<Long, ItemExtra> extras = new HashMap<>();
+    readExtras(positions, (position, stored) -> extras.put(position, ItemExtra.decode(stored)));
+    return extras;
+  }
+
+  private void readExtras(List<Long> positions, BiConsumer<Long, byte @Nullable []> action) {
+    long[] sorted = positions.stream().mapToLong(Long::longValue).sorted().distinct().toArray();
     for (int from = 0; from < sorted.length; from += EXTRAS_MAX) {
       long[] page = Arrays.copyOfRange(sorted, from, Math.min(sorted.length, from + EXTRAS_MAX));
       Map<Long, byte[]> stored = turn.rows().storedExtras(page);
       for (long position : page) {
-        extras.put(position, ItemExtra.decode(stored.get(position)));
+        action.accept(position, stored.get(position));
       }
     }
-    return extras;
   }
 
   /// Passes one page of stored rows to `action` with their `extra`, within the turn's memory.

@@ -17,11 +17,18 @@ import org.jspecify.annotations.Nullable;
 
 /// An item that leaves its position in the current turn, because it moves, ends or is deleted.
 final class Departure {
+  /// Up to this size, sending an `extra` back to the database costs less than letting it merge one.
+  private static final int STORED_EXTRA_BYTES_MAX = 2 << 10;
+
   /// The row as it was before the turn, or as the turn has inserted it.
   final ItemHead head;
 
   /// The item's `extra` at that position, or null until it has been read.
   @Nullable ItemExtra extra;
+
+  /// The same as it was read, with the fields that this release does not know. Null unless it was
+  /// read and is small.
+  byte @Nullable [] storedExtra;
 
   /// Null if the row is deleted.
   @Nullable Move move;
@@ -41,6 +48,11 @@ final class Departure {
 
   Departure(ItemHead head) {
     this.head = head;
+  }
+
+  void setExtra(byte @Nullable [] stored) {
+    extra = ItemExtra.decode(stored);
+    storedExtra = stored != null && stored.length <= STORED_EXTRA_BYTES_MAX ? stored : null;
   }
 
   ItemExtra extra() {

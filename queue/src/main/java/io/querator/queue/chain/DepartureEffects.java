@@ -293,7 +293,10 @@ final class DepartureEffects {
             : keptAt(job.origin());
     ItemExtra noted = requireNonNull(move.noted()).with(chain.with(job.ending()));
     boolean hasNewError = !job.error().equals(departure.extra().error());
-    turn.changes().amend(move.with(dueAt, hasNewError ? noted.withError(job.error()) : noted));
+    turn.changes()
+        .amend(
+            move.with(dueAt, hasNewError ? noted.withError(job.error()) : noted)
+                .withStored(departure.storedExtra));
     kept(move.to(), job.origin(), chain);
     memory.chains.tenants.add(
         move.to(),

@@ -9,6 +9,8 @@ import org.jspecify.annotations.Nullable;
 /// @param sourceId the new source id, or null to keep it
 /// @param expireAt the new expiry time, or null to keep it
 /// @param noted metadata to merge into the row's [ItemExtra], or null. Its headers are ignored
+/// @param stored the row's `extra` as [io.querator.storage.PartitionStore#extras] has returned it,
+///   or null if it was not read. It lets a store merge `noted` without the database's help
 public record Move(
     long from,
     long to,
@@ -17,11 +19,25 @@ public record Move(
     int attempts,
     @Nullable String sourceId,
     @Nullable Long expireAt,
-    @Nullable ItemExtra noted) {
+    @Nullable ItemExtra noted,
+    byte @Nullable [] stored) {
   public Move {
     if (Position.isReady(to) != (dueAt == ItemHead.READY)) {
       throw new IllegalArgumentException("position " + to + " does not go with due time " + dueAt);
     }
+  }
+
+  /// A move of a row whose `extra` was not read.
+  public Move(
+      long from,
+      long to,
+      long placedAt,
+      long dueAt,
+      int attempts,
+      @Nullable String sourceId,
+      @Nullable Long expireAt,
+      @Nullable ItemExtra noted) {
+    this(from, to, placedAt, dueAt, attempts, sourceId, expireAt, noted, null);
   }
 
   /// A move that keeps the item's [ItemExtra].
@@ -44,6 +60,11 @@ public record Move(
 
   /// Returns this move with another due time and other metadata.
   public Move with(long newDueAt, ItemExtra newNoted) {
-    return new Move(from, to, placedAt, newDueAt, attempts, sourceId, expireAt, newNoted);
+    return new Move(from, to, placedAt, newDueAt, attempts, sourceId, expireAt, newNoted, stored);
+  }
+
+  /// Returns this move with [#stored].
+  public Move withStored(byte @Nullable [] extra) {
+    return new Move(from, to, placedAt, dueAt, attempts, sourceId, expireAt, noted, extra);
   }
 }

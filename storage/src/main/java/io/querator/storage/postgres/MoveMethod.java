@@ -1,6 +1,7 @@
 package io.querator.storage.postgres;
 
 import io.querator.storage.Batch;
+import io.querator.storage.item.ItemAttributes;
 import io.querator.storage.item.ItemExtra;
 import io.querator.storage.item.Move;
 import java.sql.SQLException;
@@ -25,12 +26,16 @@ enum MoveMethod {
   private static final String NAMES =
       "source, position, placed_at, due_at, attempts, source_id, expire_at, noted, releases";
 
+  /// The value of `t.releases` that says that `t.noted` is already merged with [Move#stored]. A
+  /// large `extra` was read without its attributes, so it is merged again, which adds nothing else.
+  static final int MERGED = 0;
+
   /// Merges `extra` as [ItemExtra#addTo] does. For a row without one, no JSON is parsed. The cast
   /// of the type's name fails on purpose, because the merge would alter a value that is not an
   /// object.
   private static final String EXTRA =
       """
-      CASE WHEN t.noted IS NULL OR m.extra IS NULL THEN coalesce(t.noted, m.extra) ELSE (
+      CASE WHEN t.noted IS NULL OR m.extra IS NULL OR t.releases = %s AND octet_length(m.extra) <= %s THEN coalesce(t.noted, m.extra) ELSE (
           SELECT convert_to((j.noted || CASE jsonb_typeof(j.stored) WHEN 'object' THEN j.stored
             ELSE to_jsonb(jsonb_typeof(j.stored)::integer) END || (j.noted - '{%s}'::text[])
             || CASE WHEN t.releases IS NULL THEN '{}' ELSE jsonb_build_object('releases',
@@ -38,7 +43,8 @@ enum MoveMethod {
           FROM (SELECT convert_from(t.noted, 'UTF8')::jsonb, convert_from(m.extra, 'UTF8')::jsonb OFFSET 0)
             AS j (noted, stored)) END\
       """
-          .formatted(String.join(",", ItemExtra.SET_ONCE));
+          .formatted(
+              MERGED, ItemAttributes.SMALL_EXTRA_BYTES, String.join(",", ItemExtra.SET_ONCE));
 
   /// A full join is never a nested loop. The planner would choose one for a table that was nearly
   /// empty when it was analyzed, and the time would then grow with the square of the moves. The

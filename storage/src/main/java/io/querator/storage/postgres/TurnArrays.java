@@ -1,6 +1,7 @@
 package io.querator.storage.postgres;
 
 import io.querator.storage.encoding.HeldItems;
+import io.querator.storage.item.ItemExtra;
 import io.querator.storage.item.ItemHead;
 import io.querator.storage.item.Move;
 import io.querator.storage.item.StoredItem;
@@ -81,15 +82,19 @@ final class TurnArrays {
       } else {
         expireAt.add(Times.binary(move.expireAt()));
       }
-      if (move.noted() == null) {
+      ItemExtra note = move.noted();
+      if (note == null) {
         noted.addNull();
-      } else {
-        noted.add(move.noted().addTo(null));
-      }
-      if (move.noted() == null || move.noted().releases() == 0) {
+        releases.addNull();
+      } else if (note.releases() > 0) {
+        noted.add(note.addTo(null));
+        releases.add(note.releases());
+      } else if (move.stored() == null) {
+        noted.add(note.addTo(null));
         releases.addNull();
       } else {
-        releases.add(move.noted().releases());
+        noted.add(note.addTo(move.stored()));
+        releases.add(MoveMethod.MERGED);
       }
     }
     parameters.add(to).add(placedAt).add(dueAt).add(attempts);

@@ -101,8 +101,8 @@ final class RandomMoves {
             random.nextBoolean() ? null : "source " + target,
             random.nextBoolean() ? null : NOW + random.nextInt(1_000),
             noted);
-    moves.add(move);
     byte[] extra = item.content().extra();
+    moves.add(random.nextBoolean() ? move : move.withStored(extra));
     after.add(Row.of(item.head().after(move), item, noted == null ? extra : noted.addTo(extra)));
   }
 }

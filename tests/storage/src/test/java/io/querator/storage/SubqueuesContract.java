@@ -14,6 +14,7 @@ import io.querator.storage.item.Due;
 import io.querator.storage.item.DueRange;
 import io.querator.storage.item.ItemAttributes;
 import io.querator.storage.item.ItemChain;
+import io.querator.storage.item.ItemContent;
 import io.querator.storage.item.ItemExtra;
 import io.querator.storage.item.ItemHead;
 import io.querator.storage.item.Move;
@@ -24,12 +25,16 @@ import io.querator.storage.item.PositionRange;
 import io.querator.storage.item.StoredItem;
 import io.querator.storage.item.Subqueue;
 import io.querator.storage.state.StoredLease;
+import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /// What every [PartitionStore] must do with the rows of [Subqueue]s.
 abstract class SubqueuesContract extends ContractPart {
@@ -168,6 +173,28 @@ abstract class SubqueuesContract extends ContractPart {
     Map<Long, byte[]> extras = store().extras(opened, new long[] {row.position()});
 
     assertThat(ItemExtra.decode(extras.get(row.position()))).isEqualTo(small);
+  }
+
+  @ParameterizedTest
+  @ValueSource(ints = {1, ItemAttributes.SMALL_EXTRA_BYTES})
+  void aMoveWithTheExtraThatWasReadKeepsUnknownFieldsAndAttributes(int attributeBytes) {
+    Opened opened = opened();
+    byte[] extra =
+        "{\"later\":[1],\"releases\":2,\"attributes\":[{\"name\":\"a\",\"type\":\"String\",\"value\":\"%s\"}]}"
+            .formatted("x".repeat(attributeBytes))
+            .getBytes(StandardCharsets.UTF_8);
+    StoredItem row =
+        new StoredItem(item(opened, 1).head(), new ItemContent("", "", "", new byte[1], extra));
+    committed(batch(opened).items(row));
+    ItemExtra noted = new ItemExtra(Map.of(), "first id", "failed", ItemExtra.Death.NONE);
+    Move move = new Move(row.position(), at(opened, 2), NOW, NOW, 0, null, null, noted);
+    byte[] read = store().extras(opened, new long[] {row.position()}).get(row.position());
+
+    committed(batch(opened).moves(move.withStored(read)));
+
+    StoredItem moved = store().items(opened, new long[] {move.to()}).getFirst();
+    assertThat(ItemExtra.read(Objects.requireNonNull(moved.content().extra())))
+        .isEqualTo(ItemExtra.read(noted.addTo(extra)));
   }
 
   @Test
