@@ -5,6 +5,7 @@ package main
 
 import (
 	"context"
+	"encoding/json"
 	"fmt"
 	"log"
 	"os"
@@ -18,9 +19,10 @@ import (
 const queue = "greetings"
 
 func greet(_ context.Context, item api.QueueLeaseItem) (string, error) {
-	name, ok := item.Json.(string)
-	if !ok {
-		return "", fmt.Errorf("%w: the payload must be a name", ErrPermanent)
+	// Decoding the bytes into a type of your own keeps the digits of large numbers, which item.Json would round.
+	var name string
+	if err := json.Unmarshal(orZero(item.Bytes), &name); err != nil {
+		return "", fmt.Errorf("%w: the payload must be a name: %w", ErrPermanent, err)
 	}
 	greeting := "Hello, " + name
 	_, err := fmt.Println(greeting)

@@ -49,7 +49,7 @@ func (p Pool) Run(stop context.Context) error {
 			return nil
 		}
 		leased, err := call[api.QueueLeaseResponseBody](ctx, p.Client.QueueNext, api.QueueNextRequest{
-			QueueName: p.Queue, BatchSize: new(int32(p.Size - len(slots))), PayloadAs: new("json"), RequestTimeout: new("5s"),
+			QueueName: p.Queue, BatchSize: new(int32(p.Size - len(slots))), RequestTimeout: new("5s"),
 		})
 		if errors.Is(err, errRefused) {
 			return err

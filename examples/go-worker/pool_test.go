@@ -96,9 +96,9 @@ func TestRetriesAnErrorAndAPanic(t *testing.T) {
 		case 2:
 			panic(orZero(item.Error))
 		}
-		return fmt.Sprint(item.Json, " after ", orZero(item.Error)), nil
+		return fmt.Sprintf("%s after %s", *item.Bytes, orZero(item.Error)), nil
 	})
-	if result := orZero(f.await("completed", 3).Result); result != "Ada after panic: down" {
+	if result := orZero(f.await("completed", 3).Result); result != `"Ada" after panic: down` {
 		t.Fatalf("got the result %q", result)
 	}
 }
@@ -125,7 +125,7 @@ func TestRunsJobsTogetherButAnIsolatedJobAlone(t *testing.T) {
 	f.start(func(_ context.Context, item api.QueueLeaseItem) (string, error) {
 		together := running.Add(1)
 		defer running.Add(-1)
-		if item.Json == "neighbour" {
+		if string(*item.Bytes) == `"neighbour"` {
 			started.Done()
 			<-gate
 		}

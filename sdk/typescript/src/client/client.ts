@@ -260,7 +260,7 @@ export class Client {
     )) as R;
   }
 
-  /** The current state of a job. In a queue without `keepMs`, a job that has ended is `gone`. */
+  /** The current state of a job. In a queue without `keepMs`, a job that has ended is `gone`, or `dead` as a dead letter. */
   async status(queue: string, job: JobRef): Promise<JobStatus> {
     return statusOf(this.#call, queue, job);
   }

@@ -21,7 +21,7 @@ export class JobCalls {
   readonly #redrives = new Map<string, messages.Redrive>();
   readonly byName: [string, (fields: JobFields) => object][] = [
     ["queue.wait", (fields) => this.#wait(fields)],
-    ["items.find", (fields) => this.#describe(this.#existing(fields))],
+    ["items.find", (fields) => this.#describe(this.#deadLetter(fields) ?? this.#existing(fields))],
     ["items.delete", (fields) => this.#delete(fields)],
     ["items.run", (fields) => this.#reschedule(fields)],
     ["queue.cancel", (fields) => this.#cancel(fields)],
@@ -38,6 +38,10 @@ export class JobCalls {
   #job(fields: JobFields): FakeJob {
     this.store.checkKeeps(fields.queue_name);
     return this.#existing(fields);
+  }
+
+  #deadLetter({ queue_name, id }: JobFields): FakeJob | undefined {
+    return this.store.jobs.find((job) => job.queue === queue_name && job.id === id && job.ending?.deadQueue);
   }
 
   #existing(fields: JobFields): FakeJob {

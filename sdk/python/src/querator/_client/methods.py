@@ -424,7 +424,7 @@ class ClientMethods:
         return self._run_calls(wait_for_result, job, timeout, on_progress)
 
     def find(self, queue: str, item_id: str = "", *, alias: str = "") -> JobInfo:
-        """The current state of a job, by its id or alias. Without `keep`, a job that has ended is `gone`."""
+        """The current state of a job, by its id or alias. Without `keep`, a completed job is `gone`."""
         return self._run_calls(find_job, job_fields(queue, item_id, alias))
 
     def cancel(self, queue: str, item_id: str = "", *, alias: str = "", reason: str = "") -> CancelState:

@@ -145,13 +145,19 @@ class WorkLoop:
             self._polls[self._spawn(self._poll(ask))] = time.monotonic()
 
     async def _adapt_prefetch(self) -> None:
+        reading: asyncio.Task[None] | None = None
+        if by_default := self._plan.prefetch is None:
+            self._prefetch.attempt_max = 0
         while True:
             await asyncio.sleep(PERIOD_SECONDS)
             completed = self._counts["complete"]
-            if self._plan.prefetch is None and self._prefetch.was_busy(completed):
-                self._prefetch.attempt_max = await self._limits.last_attempt_to_prefetch(self._plan)
+            if by_default and reading not in self._tasks and self._prefetch.was_busy(completed):
+                reading = self._spawn(self._read_prefetch_limits())
             self._prefetch.end_period(completed)
             self._changed.set()
+
+    async def _read_prefetch_limits(self) -> None:
+        self._prefetch.attempt_max = await self._limits.last_attempt_to_prefetch(self._plan)
 
     async def _declare(self) -> None:
         """Waits for nodes that are down, as the lease calls do."""

@@ -32,6 +32,6 @@ public final class LostIds {
             .map(QueueExtendedItem::getId)
             .distinct()
             .toList();
-    return response.toBuilder().addAllLost(lost).build();
+    return lost.isEmpty() ? response : response.toBuilder().addAllLost(lost).build();
   }
 }

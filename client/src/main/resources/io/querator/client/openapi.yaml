@@ -2727,13 +2727,7 @@ paths:
             application/protobuf:
               schema: {$ref: '#/components/schemas/Protobuf'}
               x-protobuf-message: querator.QueuesRebalanceResponse
-        '400': {$ref: '#/components/responses/Refused'}
-        '401': {$ref: '#/components/responses/Unauthorized'}
-        '403': {$ref: '#/components/responses/Forbidden'}
-        '453': {$ref: '#/components/responses/Failed'}
-        '454': {$ref: '#/components/responses/Retry'}
-        '455': {$ref: '#/components/responses/NotUnderstood'}
-        '500': {$ref: '#/components/responses/InternalError'}
+        default: {$ref: '#/components/responses/Error'}
       x-messages:
         - $ref: '#/components/x-messages/transport'
         - 400 rebalance is refused; no storage backend can take partitions, raise an affinity with storage/backends.update
@@ -2771,13 +2765,7 @@ paths:
             application/protobuf:
               schema: {$ref: '#/components/schemas/Protobuf'}
               x-protobuf-message: querator.StorageBackendsListResponse
-        '400': {$ref: '#/components/responses/Refused'}
-        '401': {$ref: '#/components/responses/Unauthorized'}
-        '403': {$ref: '#/components/responses/Forbidden'}
-        '453': {$ref: '#/components/responses/Failed'}
-        '454': {$ref: '#/components/responses/Retry'}
-        '455': {$ref: '#/components/responses/NotUnderstood'}
-        '500': {$ref: '#/components/responses/InternalError'}
+        default: {$ref: '#/components/responses/Error'}
       x-messages:
         - $ref: '#/components/x-messages/transport'
         - 454 internal error, try your request again
@@ -2806,13 +2794,7 @@ paths:
             x-protobuf-message: querator.StorageBackendsUpdateRequest
       responses:
         '200': {$ref: '#/components/responses/Done'}
-        '400': {$ref: '#/components/responses/Refused'}
-        '401': {$ref: '#/components/responses/Unauthorized'}
-        '403': {$ref: '#/components/responses/Forbidden'}
-        '453': {$ref: '#/components/responses/Failed'}
-        '454': {$ref: '#/components/responses/Retry'}
-        '455': {$ref: '#/components/responses/NotUnderstood'}
-        '500': {$ref: '#/components/responses/InternalError'}
+        default: {$ref: '#/components/responses/Error'}
       x-messages:
         - $ref: '#/components/x-messages/transport'
         - 400 backend is invalid; cannot be empty
@@ -5966,7 +5948,7 @@ components:
       x-go-name: QueuesRebalanceResponseBody
       type: object
       x-protobuf-message: querator.QueuesRebalanceResponse
-      additionalProperties: false
+      additionalProperties: true
       properties:
         queues_changed:
           description: The number of queues that have partitions to move.
@@ -5996,7 +5978,7 @@ components:
       x-go-name: StorageBackendsListResponseBody
       type: object
       x-protobuf-message: querator.StorageBackendsListResponse
-      additionalProperties: false
+      additionalProperties: true
       properties:
         backends:
           description: The configured storages in their order, followed by any others that hold partitions.
@@ -6008,7 +5990,7 @@ components:
     StorageBackend:
       type: object
       x-protobuf-message: querator.StorageBackend
-      additionalProperties: false
+      additionalProperties: true
       properties:
         backend:
           description: The name of the storage.
@@ -6046,7 +6028,7 @@ components:
       description: The counts of items are absent while the partition cannot be read.
       type: object
       x-protobuf-message: querator.BackendPartition
-      additionalProperties: false
+      additionalProperties: true
       properties:
         queue_name:
           type: string
@@ -6094,7 +6076,7 @@ components:
     BackendPending:
       type: object
       x-protobuf-message: querator.BackendPending
-      additionalProperties: false
+      additionalProperties: true
       properties:
         create:
           description: The partitions that would move to the storage.
@@ -6113,7 +6095,7 @@ components:
     BackendPendingQueue:
       type: object
       x-protobuf-message: querator.BackendPendingQueue
-      additionalProperties: false
+      additionalProperties: true
       properties:
         queue_name:
           type: string
@@ -8003,7 +7985,7 @@ components:
       description: The moves of one queue. Each move has an entry in both lists.
       type: object
       x-protobuf-message: querator.QueuePending
-      additionalProperties: false
+      additionalProperties: true
       properties:
         create:
           description: The partitions that would move, with the storages that they would move to.

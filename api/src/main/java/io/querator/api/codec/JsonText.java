@@ -92,6 +92,7 @@ public final class JsonText {
   static JsonFactory withoutLimits(JsonFactory strict) {
     return strict
         .rebuild()
+        .recyclerPool(JsonRecyclerPools.sharedConcurrentDequePool())
         .disable(JsonFactory.Feature.FAIL_ON_SYMBOL_HASH_OVERFLOW)
         .streamReadConstraints(NO_LIMITS)
         .build();
@@ -128,9 +129,13 @@ public final class JsonText {
   private static boolean hasWholeSurrogates(ByteString text) {
     int at = 0;
     while (at < text.size()) {
+      if (text.byteAt(at) != '\\') {
+        at++;
+        continue;
+      }
       char first = escapedAt(text, at);
       if (!Character.isSurrogate(first)) {
-        at += text.byteAt(at) == '\\' ? 2 : 1;
+        at += 2;
       } else if (Character.isSurrogatePair(first, escapedAt(text, at + ESCAPE_BYTES))) {
         at += 2 * ESCAPE_BYTES;
       } else {

@@ -25,7 +25,8 @@ public enum JobPhase {
   COMPLETED,
   DEAD,
   CANCELLED,
-  /// No such job is known. In a queue without `keep`, that includes a job that has ended.
+  /// No such job is known. In a queue without `keep`, that includes a job that has ended, unless it
+  /// is in the dead-letter queue.
   GONE,
   /// A phase that is newer than this client.
   UNRECOGNIZED;

@@ -20,7 +20,8 @@ public enum JobState {
   CANCELLED,
   COMPLETED,
   DEAD,
-  /// No such job is known. In a queue without `keep`, that includes a job that has ended.
+  /// No such job is known. In a queue without `keep`, that includes a job that has ended, unless it
+  /// is in the dead-letter queue.
   GONE,
   /// A state that is newer than this client.
   UNRECOGNIZED;

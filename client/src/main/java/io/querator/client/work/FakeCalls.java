@@ -109,7 +109,11 @@ final class FakeCalls implements LocalCalls {
     on(Call.QUEUE_REDRIVE, this::redrive);
     on(
         Call.STORAGE_ITEMS_FIND,
-        request -> job(request.getQueueName(), request.getId(), request.getAlias()).describe());
+        request ->
+            jobs.queue(request.getQueueName())
+                .deadLetter(request.getId())
+                .orElseGet(() -> job(request.getQueueName(), request.getId(), request.getAlias()))
+                .describe());
     on(Call.STORAGE_ITEMS_RUN, this::reschedule);
     on(Call.STORAGE_ITEMS_DELETE, this::delete);
   }

@@ -139,6 +139,10 @@ final class FakeQueueState {
         .filter(job -> job.state != FakeJob.State.GONE && (keeps() || !job.hasEnded()));
   }
 
+  Optional<FakeJob> deadLetter(String id) {
+    return Optional.ofNullable(byId.get(id)).filter(this::isInDeadQueue);
+  }
+
   FakeJob job(String id) {
     return requireNonNull(byId.get(id));
   }

@@ -106,7 +106,8 @@ class CheckpointsIT {
             QueueReleaseRequest.newBuilder().setQueueName(calls.queue()).addIds(origin).build());
     Leased second = calls.lease();
 
-    assertThatThrownBy(() -> calls.step(first, "late", "")).hasMessageContaining("does not exist");
+    assertThatThrownBy(() -> calls.step(first, "late", ""))
+        .hasMessageContaining("is not marked as leased");
     assertThat(calls.values(second)).containsExactly("no", "signal", "2");
     calls.chains().complete(second, "");
     assertThat(calls.list(origin))
