@@ -49,7 +49,7 @@ class FailureHandlersIT {
   enum Way {
     REJECTED("rejected", "declined"),
     LAST_ATTEMPT_FAILED("attempts", "declined"),
-    LAST_WORKER_CRASHED("attempts", ""),
+    LAST_WORKER_CRASHED("attempts", "the lease ran out"),
     CANCELLED_WHILE_WAITING("cancelled", "changed my mind"),
     CANCELLED_WHILE_LEASED("cancelled", "changed my mind");
 
@@ -89,7 +89,9 @@ class FailureHandlersIT {
 
       Leased handler = calls.lease();
       QueueLeaseItem item = handler.item();
-      assertThat(item.getFailedJob())
+      // The duration of a lease that has run out varies.
+      String error = item.getFailedJob().getError().replaceFirst("(?s) after .*", "");
+      assertThat(item.getFailedJob().toBuilder().setError(error).build())
           .isEqualTo(
               FailedJob.newBuilder()
                   .setId(origin)
