@@ -49,6 +49,7 @@ class DashboardClusterIT {
       page.waitForCondition(
           () -> cluster.page("a").findValuesAsText("reachable").contains("false"));
       tab.assertFits("unreachable nodes");
+      page.setViewportSize(1280, 900);
 
       tab.open("#/queue/" + queue.name());
       assertThat(tab.text(".flow")).contains("not fully counted").doesNotContain("nothing is late");
