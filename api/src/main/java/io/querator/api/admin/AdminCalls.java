@@ -17,8 +17,8 @@ public final class AdminCalls {
     MoveChecks moves = new MoveChecks(service.moves());
 
     calls
-        .on(Call.CLUSTER_DRAIN, new DrainHandler(service.member(), true))
-        .on(Call.CLUSTER_UNDRAIN, new DrainHandler(service.member(), false))
+        .on(Call.CLUSTER_DRAIN, new DrainHandler(service.member(), service::isUnreachable, true))
+        .on(Call.CLUSTER_UNDRAIN, new DrainHandler(service.member(), service::isUnreachable, false))
         .onChange(Call.PARTITIONS_MOVE, new MovePartitionHandler(service.moves(), queues, moves))
         .onChange(Call.STORAGES_DRAIN, new DrainStorageHandler(service.moves(), queues, moves))
         .on(Call.ACCESS_ME, new AccessMeHandler());

@@ -9,12 +9,14 @@ import io.querator.client.RefusalCode;
 import io.querator.client.Text;
 import io.querator.client.message.ClusterNodeRequest;
 import io.querator.client.message.Reply;
+import io.querator.cluster.Member;
 import io.querator.cluster.NodeId;
 import io.querator.cluster.OwnershipView;
 import io.querator.cluster.member.ClusterMember;
+import java.util.function.Predicate;
 
 /// Handles `cluster.drain` and `cluster.undrain`.
-public record DrainHandler(ClusterMember member, boolean draining)
+public record DrainHandler(ClusterMember member, Predicate<NodeId> unreachable, boolean draining)
     implements CallHandler<ClusterNodeRequest, Reply> {
   @Override
   public Reply handle(ClusterNodeRequest request, RequestContext context) {
@@ -26,7 +28,9 @@ public record DrainHandler(ClusterMember member, boolean draining)
     if (!isThere(member, name)) {
       throw Refusals.invalid("node does not exist; no such node named '" + name + "'");
     }
-    if (draining && !request.getForce() && isLastActive(new NodeId(name))) {
+    if (draining
+        && !request.getForce()
+        && isLastActive(new NodeId(name), member.view(), unreachable)) {
       throw Refusals.invalidField(
           "last active node; start or undrain a node other than '%s' first, or use force"
               .formatted(name),
@@ -41,11 +45,13 @@ public record DrainHandler(ClusterMember member, boolean draining)
     return Refusals.DONE;
   }
 
-  private boolean isLastActive(NodeId node) {
-    OwnershipView view = member.view();
+  /// An unreachable node stays a member until its membership lease ends, but serves nothing.
+  static boolean isLastActive(NodeId node, OwnershipView view, Predicate<NodeId> unreachable) {
     return !view.draining().contains(node)
         && view.members().stream()
-            .allMatch(one -> one.id().equals(node) || view.draining().contains(one.id()));
+            .map(Member::id)
+            .allMatch(
+                one -> one.equals(node) || view.draining().contains(one) || unreachable.test(one));
   }
 
   private static boolean isThere(ClusterMember member, String name) {
