@@ -164,6 +164,10 @@ record ItemQuery(
   }
 
   int limit() {
+    return limit(request);
+  }
+
+  static int limit(StorageItemsSearchRequest request) {
     return request.getLimit() == 0 ? LIMIT_DEFAULT : request.getLimit();
   }
 

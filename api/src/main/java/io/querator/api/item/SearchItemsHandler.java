@@ -146,7 +146,7 @@ public final class SearchItemsHandler
       }
       StorageItemsSearchRequest part =
           query.at(deadlines.calendar().instant()).setFrom(place).setLimit(wanted).build();
-      StorageItemsSearchResponse found = partition.on(queue, slot, part, context);
+      StorageItemsSearchResponse found = searchOnOwner(queue, slot, part, context);
       budget.spend(found.getSearched());
       budget.keep(found.getSerializedSize());
       answer
@@ -165,7 +165,7 @@ public final class SearchItemsHandler
     for (PartitionSlot slot : queue.partitions()) {
       if (!empty.contains(slot.index())) {
         page.add(
-            partition.on(queue, slot, query.at(deadlines.calendar().instant()).build(), context));
+            searchOnOwner(queue, slot, query.at(deadlines.calendar().instant()).build(), context));
       }
     }
     return page.answer();
@@ -185,13 +185,23 @@ public final class SearchItemsHandler
         break;
       }
       StorageItemsSearchRequest part = query.at(deadlines.calendar().instant()).build();
-      StorageItemsSearchResponse found = partition.on(queue, slot, part, context);
+      StorageItemsSearchResponse found = searchOnOwner(queue, slot, part, context);
       most = query.first(Stream.concat(most.stream(), found.getItemsList().stream()).toList());
       answer
           .setSearched(answer.getSearched() + found.getSearched())
           .setIncomplete(answer.getIncomplete() || found.getIncomplete());
     }
     return answer.addAllItems(most);
+  }
+
+  private StorageItemsSearchResponse searchOnOwner(
+      ServedQueue queue,
+      PartitionSlot slot,
+      StorageItemsSearchRequest part,
+      RequestContext context) {
+    boolean mayBeOld = !queues.service().allNodesAreNew();
+    StorageItemsSearchResponse found = partition.on(queue, slot, part, context);
+    return mayBeOld ? ExactMatches.of(part, found) : found;
   }
 
   private StorageItemsSearchResponse sortIn(

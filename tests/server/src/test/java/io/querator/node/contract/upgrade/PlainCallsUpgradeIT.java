@@ -9,6 +9,7 @@ import io.querator.node.contract.TestCluster;
 import io.querator.node.contract.TestQueue;
 import io.querator.node.recorded.Release;
 import java.io.IOException;
+import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -50,7 +51,24 @@ final class PlainCallsUpgradeIT {
         assertThat(worker.ok("queue.extend", ids, id).at("/lost/0").asText()).isEqualTo(id);
       }
       assertThat(queue.total()).isZero();
+      findsOnlyWholeKindsAndReferences(worker);
     }
+  }
+
+  private static void findsOnlyWholeKindsAndReferences(PlainWorker worker) {
+    for (int partition = 0; partition < 3; partition++) {
+      worker.ok(
+          "storage/items.import",
+          "'partition':%d,'items':[{'kind':'ab','reference':'12'},{'kind':'a','reference':'1'}]",
+          partition);
+    }
+    for (String search : List.of("'kind':'a'", "'reference':'1'", "'kind':'a','sort':'attempts'")) {
+      assertThat(worker.ok("storage/items.search", search).path("items").findValuesAsText("kind"))
+          .containsExactly("a", "a", "a");
+    }
+    JsonNode crowded = worker.ok("storage/items.search", "'kind':'b','sort':'attempts','limit':1");
+    assertThat(crowded.path("items")).isEmpty();
+    assertThat(crowded.path("incomplete").asBoolean()).isTrue();
   }
 
   private static String lease(PlainWorker worker) {
