@@ -9,6 +9,7 @@ import io.querator.api.ReplyException;
 import io.querator.api.RequestContext;
 import io.querator.api.field.AliasFields;
 import io.querator.api.field.Deadlines;
+import io.querator.api.plan.Changes;
 import io.querator.api.plan.PlanHandler;
 import io.querator.api.push.PushRoutes;
 import io.querator.api.quota.Admissions;
@@ -73,6 +74,9 @@ public record ScheduleHandlers(
       return setPaused(request, queue, context);
     }
     ScheduleDefinition definition = checked(request, queue.record(), context.access());
+    if (ScheduleMessages.credentials(request).containsValue(Changes.HIDDEN)) {
+      throw Changes.hiddenHeaders();
+    }
     boolean keepPaused = ScheduleChecks.keepsPause(request);
 
     OwnerCall owner = new OwnerCall(queue, context, TIMEOUT);

@@ -170,6 +170,17 @@ async function create({ queue_name }, request) {
   return `The schedule ${request.name} was created`;
 }
 
+/** @param {Schedule} stored @param {(stored: Schedule) => ReturnType<typeof requestOf>} edit */
+function save(stored, edit) {
+  const request = edit(stored);
+  // The node would accept this for a header whose new name does not suggest a secret.
+  const renamed = Object.entries(request.item.headers ?? {}).find(([header, value]) => value === HIDDEN && stored.item?.headers?.[header] !== HIDDEN);
+  if (renamed) {
+    throw new Refusal(400, `headers is invalid; enter the real value of ${renamed[0]}, because none is stored under this name`, {});
+  }
+  return call('schedules.put', request);
+}
+
 /** @param {Schedule} schedule with its item, or with an empty name for a new schedule */
 export function editSchedule(schedule) {
   const { queue_name, name, paused } = schedule;
@@ -198,7 +209,7 @@ export function editSchedule(schedule) {
       if (!name) {
         return create(schedule, request());
       }
-      await call('schedules.put', request(await readSchedule(queue_name, name)));
+      await save(await readSchedule(queue_name, name), request);
       return `The schedule ${name} was saved`;
     },
   });

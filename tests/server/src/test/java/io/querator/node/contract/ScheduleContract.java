@@ -32,7 +32,11 @@ record ScheduleContract(Contract contract) {
         .refuses("overlap is invalid; must be 'skip', 'queue' or 'allow'", "{'overlap':'never'}");
     time(rules, "catch_up", "{'catch_up':'%s'}");
     Contract.delay(rules, "jitter", "{'jitter':'%s'}");
-    return text(rules, "note", 2000).build();
+    return text(rules, "note", 2000)
+        .refuses(
+            "headers is invalid; a change needs their real values instead of '...'",
+            "{'item':{'headers':{'authorization':'...'}}}")
+        .build();
   }
 
   Rules list() {

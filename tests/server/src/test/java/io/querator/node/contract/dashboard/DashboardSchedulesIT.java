@@ -100,7 +100,11 @@ class DashboardSchedulesIT extends DashboardWorkflows {
     tab.press("Edit");
     page.locator("#timing").selectOption("every");
     tab.fill("every", "30 d");
-    tab.fill("headers", page.locator("#headers").inputValue() + "\nregion: eu");
+    String headers = page.locator("#headers").inputValue();
+    tab.fill("headers", headers.replace("push-header-authorization", "renamed"));
+    tab.yes().click();
+    tab.awaitText("Enter the real value of renamed");
+    tab.fill("headers", headers + "\nregion: eu");
     full.getItemBuilder().setReference("deployed meanwhile");
     Schedule.Builder expected = client.putSchedule(full.setPaused(true).build()).toBuilder();
     tab.confirm();

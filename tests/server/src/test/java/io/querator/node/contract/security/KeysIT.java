@@ -95,8 +95,11 @@ class KeysIT {
 
       try (QueratorClient viewer =
           client(server, server.api().ok(Call.APIKEYS_CREATE, key).getKey())) {
-        assertThat(viewer.schedules(list.build()).getItems(0).getItem().getHeadersMap())
+        Schedule shown = viewer.schedules(list.build()).getItems(0);
+        assertThat(shown.getItem().getHeadersMap())
             .isEqualTo(Map.of("push-url", "...", "push-header-x", "...", "region", "eu"));
+        assertThat(server.api().refused(Call.SCHEDULES_PUT, shown).getMessage())
+            .contains("needs their real values");
         assertThat(
                 viewer
                     .overview(QueuesOverviewRequest.getDefaultInstance())
