@@ -81,7 +81,10 @@ final class JobReasons {
 
   private static QueueReason completed(String ago) {
     return Reasons.reason(
-        "completed", 0, "It was completed " + ago + " ago.", "queue.wait returns its result.");
+        "completed",
+        0,
+        "It was completed " + ago + " ago.",
+        "To print its result, run querator wait.");
   }
 
   private static QueueReason died(String reason, String ago) {

@@ -17,7 +17,7 @@ public final class ItemSearches {
   private static final Hint NO_ID =
       new Hint(
           "",
-          "this is not an id; to find an item by its reference, use storage/items.search or querator items --reference",
+          "this is not an id; to find an item by its reference, use querator items --reference or the dashboard's search",
           "");
 
   private ItemSearches() {}
