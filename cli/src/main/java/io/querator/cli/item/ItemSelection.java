@@ -17,6 +17,7 @@ import io.querator.client.message.QueueOverview;
 import io.querator.client.message.StorageItem;
 import io.querator.client.message.StorageItemsSearchRequest;
 import io.querator.client.message.StorageItemsSearchResponse;
+import io.querator.storage.catalog.NamePattern;
 import io.querator.storage.job.JobPhase;
 import io.querator.storage.job.JobRules;
 import java.util.ArrayList;
@@ -65,13 +66,16 @@ final class ItemSelection {
               + " except dead. querator history lists completed and cancelled items")
   private @Nullable State state;
 
-  @Option(names = "--kind", paramLabel = "TEXT", description = "only items of this kind")
+  @Option(
+      names = "--kind",
+      paramLabel = "TEXT",
+      description = "only items of this kind; * matches any text")
   private @Nullable String kind;
 
   @Option(
       names = "--reference",
       paramLabel = "TEXT",
-      description = "only items with this reference")
+      description = "only items with this reference; * matches any text")
   private @Nullable String reference;
 
   @Option(names = "--alias", paramLabel = "NAME", description = "only items with this alias")
@@ -274,7 +278,7 @@ final class ItemSelection {
     return inState
         && errors.matches(item.getError())
         && (alias == null || alias.equals(item.getAlias()))
-        && (kind == null || kind.equals(item.getKind()))
-        && (reference == null || reference.equals(item.getReference()));
+        && (kind == null || new NamePattern(kind).matches(item.getKind()))
+        && (reference == null || new NamePattern(reference).matches(item.getReference()));
   }
 }
