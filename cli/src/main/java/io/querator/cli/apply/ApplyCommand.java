@@ -4,6 +4,7 @@ import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.google.protobuf.Message;
 import io.querator.cli.connection.NodeCommand;
+import io.querator.cli.queue.SettingLosses;
 import io.querator.cli.shell.CommandFailure;
 import io.querator.cli.shell.ExitStatus;
 import io.querator.cli.shell.Input;
@@ -12,10 +13,12 @@ import io.querator.cli.shell.Shell;
 import io.querator.client.Call;
 import io.querator.client.QueratorException;
 import io.querator.client.message.Reply;
+import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
@@ -24,7 +27,7 @@ import picocli.CommandLine.Parameters;
     name = "apply",
     description = {
       "declare queues, topics, subscriptions, schedules and push settings from a YAML file",
-      "It checks the whole file before it changes anything, and never deletes a definition. A lower keep does delete kept items. 'querator definitions' prints the format."
+      "It checks the whole file before it changes anything, and never deletes a definition. It asks before a lower keep or an empty dead_queue deletes items. 'querator definitions' prints the format."
     })
 public final class ApplyCommand extends NodeCommand {
   @Parameters(paramLabel = "FILE", description = "the YAML file, or - for stdin")
@@ -35,6 +38,8 @@ public final class ApplyCommand extends NodeCommand {
       description = "check the file and print the differences, but change nothing")
   private boolean dryRun;
 
+  @Mixin private final SettingLosses losses = new SettingLosses();
+
   private final List<Plan.Step> steps = new ArrayList<>();
   private final List<String> warnings = new ArrayList<>();
 
@@ -43,7 +48,7 @@ public final class ApplyCommand extends NodeCommand {
   }
 
   @Override
-  public Integer call() {
+  public Integer call() throws IOException {
     Input input = new Input(shell, file);
     DefinitionsFile definitions =
         DefinitionsFile.read(input.name(), input::bytes, shell.environment());
@@ -54,6 +59,7 @@ public final class ApplyCommand extends NodeCommand {
     if (dryRun) {
       plan.preview(this::print, this::warn);
     } else {
+      losses.confirm(client(), output(), plan.queueUpdates());
       apply(plan);
     }
     String summary =

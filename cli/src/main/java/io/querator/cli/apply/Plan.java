@@ -23,10 +23,12 @@ import java.util.function.Consumer;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 
 /// The changes that a file asks for, after a node has checked all of them with `queues.plan`.
 public final class Plan {
   private static final String CREATED = "created";
+  private static final String UPDATED = "updated";
   private static final String UNCHANGED = "unchanged";
   private static final String GENERATED_SECRET =
       "The generated signing secret is not shown. To verify signatures, give your own in 'secrets'.";
@@ -177,6 +179,16 @@ public final class Plan {
 
   private String place(Definition definition) {
     return "%s:%d: %s: ".formatted(file.name(), definition.lines().line(), definition.label());
+  }
+
+  /// Returns the puts that change the settings of existing queues.
+  List<QueuesPutRequest> queueUpdates() {
+    return IntStream.range(0, definitions.size())
+        .filter(i -> changes.get(i).getResult().equals(UPDATED))
+        .mapToObj(definitions::get)
+        .filter(one -> one.put().hasQueue() && !newDeadQueues.contains(one.queue()))
+        .map(one -> one.put().getQueue())
+        .toList();
   }
 
   /// Reports what [#apply] would do.

@@ -79,11 +79,11 @@ public final class QueuesCommand extends NodeCommand {
               defaultValue = "",
               description = "the namespace of the queue")
           String namespace,
-      @Mixin HistoryLoss history)
+      @Mixin SettingLosses losses)
       throws IOException {
     QueuesPutRequest queue = request(name).setNamespace(namespace).build();
     QueuesPutRequest request = options.addTo(queue.toBuilder()).build();
-    history.confirm(client(), output(), request);
+    losses.confirm(client(), output(), List.of(request));
     QueuesPutResponse response =
         options.hasFlow() ? edits().putIntoFlow(queue, options::addTo) : client().putQueue(request);
     switch (response.getResult()) {
@@ -148,9 +148,9 @@ public final class QueuesCommand extends NodeCommand {
   void edit(
       @Parameters(paramLabel = "QUEUE") String name,
       @Mixin QueueOptions options,
-      @Mixin HistoryLoss history)
+      @Mixin SettingLosses losses)
       throws IOException {
-    history.confirm(client(), output(), options.addTo(request(name)).build());
+    losses.confirm(client(), output(), List.of(options.addTo(request(name)).build()));
     QueueEdits.Edit edit = edits().update(name, stored -> edited(stored, options), this::update);
     QueueInfo before = edit.before();
     QueueInfo queue = edit.after();

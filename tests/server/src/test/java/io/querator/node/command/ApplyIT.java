@@ -306,6 +306,37 @@ final class ApplyIT {
   }
 
   @Test
+  void asksBeforeASettingDeletesItems() {
+    try (TestServer node = start()) {
+      User user = admin(node);
+      apply(user, "queues: {jobs: {keep: 3000d}}").with(0);
+      user.ok("produce jobs x");
+      user.ok("work jobs -n 1 -- true");
+      apply(user, "queues: {jobs: {keep: 2000d}}").with(0); // This deletes nothing yet.
+      String before = user.ok("definitions").out();
+      String lower = "queues: {jobs: {keep: 0s, dead_queue: ''}}";
+
+      apply(user, lower, "--dry-run").with(0);
+      assertThat(apply(user, lower).with(2).err())
+          .contains("would delete 1 kept item of jobs", "instead of moving them to jobs-dead");
+      assertThat(user.ok("definitions").out()).isEqualTo(before);
+
+      assertThat(apply(user, lower, "--yes").with(0).out()).contains("1 updated");
+    }
+  }
+
+  @Test
+  void asksIfTheKeyCannotReadTheCurrentSettings() {
+    User writer = userWith("queue.create queue.update");
+
+    assertThat(writer.run("queues put old --keep 1h").with(2).err())
+        .contains("kept items of old", "cannot read");
+    assertThat(writer.run("queues put old --no-dead-queue").with(2).err())
+        .contains("dead items of old");
+    assertThat(apply(writer, "queues: {old: {keep: 1h}}").with(2).err()).contains("cannot read");
+  }
+
+  @Test
   void appliesTheExampleOfTheReference() throws IOException {
     String example =
         Files.readString(Path.of("../../docs/reference/definitions.md")).split("```(yaml)?", -1)[1];

@@ -87,6 +87,7 @@ final class CommandsIT {
     user.ok("work videos -n 1 --split segments --result -- printenv QUERATOR_ITEM_PARTS_OK");
 
     assertThat(user.ok("wait videos " + id).out()).isEqualTo("true\n");
+    assertThat(user.ok("explain videos " + id).out()).contains("run querator wait");
     assertThat(user.ok("history videos --reference holi* -o json").each("origin"))
         .containsExactly(id);
     assertThat(user.ok("history videos --reference holi -o json").each("origin")).isEmpty();
@@ -242,6 +243,36 @@ final class CommandsIT {
             "max_attempts\t3\n",
             "dead_queue\tedited-dead\n",
             "expire_timeout\t48h0m0s\n");
+  }
+
+  @Test
+  void asksBeforeItRemovesADeadLetterQueue() {
+    user.ok("queues put guarded");
+
+    for (String command : List.of("put", "edit")) {
+      assertThat(user.run("queues " + command + " guarded --dead-queue", "").with(2).err())
+          .contains("instead of moving them to guarded-dead", "add --yes");
+    }
+    assertThat(user.ok("queues info guarded").out()).contains("guarded-dead");
+
+    user.ok("queues edit guarded --no-dead-queue --yes");
+    assertThat(user.ok("queues info guarded").out()).doesNotContain("guarded-dead");
+    user.ok("queues put guarded --no-dead-queue");
+  }
+
+  @Test
+  void listsTheItemsThatMatchAPattern() {
+    user.ok("queues put patterns");
+    user.ok("produce patterns a --kind email --reference order-17");
+    user.ok("produce patterns b --kind email-receipt --reference order-170");
+    user.ok("produce patterns c --kind sms --reference cart-17");
+
+    assertThat(user.ok("items patterns --kind email* -o json").each("kind"))
+        .containsExactly("email", "email-receipt");
+    assertThat(user.ok("items patterns --kind email -o json").each("kind"))
+        .containsExactly("email");
+    assertThat(user.ok("items patterns --reference *-17 -o json").each("kind"))
+        .containsExactly("email", "sms");
   }
 
   @Test

@@ -63,7 +63,7 @@ abstract class ConcurrentEditsContract extends CommandRacesContract {
     other.ok("produce", queue, "x");
     other.run("work -n 1 " + queue + " -- sh -c", "exit 65").with(3);
 
-    assertThat(operator.ok("queues edit --no-dead-queue", queue).err())
+    assertThat(operator.ok("queues edit --yes --no-dead-queue", queue).err())
         .contains("warning: Dead items");
   }
 
