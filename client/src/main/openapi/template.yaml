@@ -777,6 +777,7 @@ calls:
       - 400 jitter is invalid; maximum is '8760h0m0s' but '<d>' was requested
       - 400 note is invalid; cannot contain a NUL character
       - 400 note is invalid; cannot be greater than '2000' bytes
+      - 400 headers is invalid; a change needs their real values instead of '...'
       - 400 dry_run is invalid; cannot be given with 'only_paused'
       - 400 schedule is invalid; a queue may have 1000 schedules of 4 MiB together
       - 400 request is invalid; the storage refuses its data
@@ -1297,7 +1298,7 @@ calls:
     description: |
       The items can be in any partitions. You can also pass the id
       that an item had when it was produced. The node then searches for the item for up to 10 seconds. An unknown id is not
-      an error, and is listed in `not_found`.
+      an error, and is listed in `not_found`. The kept record of a job that has ended is deleted too, unless you set `skip_ended`.
     requests:
       one-item: {"queue_name":"email-queue","partition":0,"ids":["38j2WTwJsQKcKBGiDlBIgMHJnMb"]}
     errors:

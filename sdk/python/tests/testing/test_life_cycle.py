@@ -140,3 +140,14 @@ def test_the_fake_follows_the_table(name: str, grouping: str) -> None:
     observed = {row: Trial(operation, row, grouping).outcome for row in TABLE["rows"]}
 
     assert observed == expected
+
+
+def test_a_deletion_can_skip_ended_jobs() -> None:
+    client = Simulation(Worker("jobs", lambda item: None)).client
+    queue = {"queue_name": "jobs"}
+    client.call("queues.put", queue | {"keep": "1h"})
+    ids = client.call("queue.produce", queue | {"items": [{"utf8": "a"}, {"utf8": "b"}]})["ids"]
+    client.call("queue.cancel", queue | {"ids": ids[:1]})
+
+    assert client.call("storage/items.delete", queue | {"ids": ids, "skip_ended": True})["not_found"] == ids[:1]
+    assert client.call("storage/items.delete", queue | {"ids": ids})["not_found"] == ids[1:]

@@ -925,6 +925,7 @@ export interface StorageItemsDeleteRequest {
   queue_name?: string;
   partition?: number;
   ids?: string[];
+  skip_ended?: boolean;
 }
 
 export interface StorageItemsRunRequest {

@@ -11,6 +11,7 @@ const KEPT_NOTES = {
 
 export type JobFields = { queue_name: string } & messages.QueueCancelRequest &
   messages.QueueSignalRequest &
+  messages.StorageItemsDeleteRequest &
   messages.StorageItemsRunRequest &
   messages.QueueRedriveRequest & { open?: boolean; of_failed_job?: boolean };
 
@@ -135,8 +136,10 @@ export class JobCalls {
     return { skipped, not_found, waiting_for_parts };
   }
 
-  #delete({ queue_name, ids = [] }: JobFields): messages.Reply {
-    const jobs = ids.map((id) => this.store.find({ queue_name, id }));
+  #delete({ queue_name, ids = [], skip_ended }: JobFields): messages.Reply {
+    const jobs = ids
+      .map((id) => this.store.find({ queue_name, id }))
+      .map((job) => (skip_ended && job?.ending ? undefined : job));
     for (const job of new Set(jobs)) if (job) this.store.delete(job);
     return { not_found: ids.filter((_, index) => !jobs[index]) };
   }

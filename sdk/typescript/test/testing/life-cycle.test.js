@@ -102,3 +102,14 @@ for (const [name, operation] of Object.entries(TABLE.operations)) {
     });
   }
 }
+
+test("a deletion can skip ended jobs", async () => {
+  const { client } = new FakeQueue();
+  const call = (name, fields) => client.call(name, { queue_name: "jobs", ...fields });
+  await call("queues.put", { keep: "1h" });
+  const { ids } = await call("queue.produce", { items: [{ utf8: "a" }, { utf8: "b" }] });
+  await call("queue.cancel", { ids: [ids[0]] });
+
+  assert.deepEqual((await call("storage/items.delete", { ids, skip_ended: true })).not_found, [ids[0]]);
+  assert.deepEqual((await call("storage/items.delete", { ids })).not_found, [ids[1]]);
+});

@@ -121,6 +121,8 @@ class FakeJobCalls:
 
     def _delete(self, queue: str, fields: Json) -> Json:
         jobs = {each: self._jobs.find(queue, {"id": each}) for each in fields["ids"]}
+        if fields.get("skip_ended"):
+            jobs = {each: None if job and job.ended else job for each, job in jobs.items()}
         for job in filter(None, jobs.values()):
             self._jobs.delete(job)
         return {"not_found": [each for each, job in jobs.items() if not job]}

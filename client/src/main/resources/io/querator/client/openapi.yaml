@@ -1300,6 +1300,7 @@ paths:
         - 400 jitter is invalid; maximum is '8760h0m0s' but '<d>' was requested
         - 400 note is invalid; cannot contain a NUL character
         - 400 note is invalid; cannot be greater than '2000' bytes
+        - 400 headers is invalid; a change needs their real values instead of '...'
         - 400 dry_run is invalid; cannot be given with 'only_paused'
         - 400 schedule is invalid; a queue may have 1000 schedules of 4 MiB together
         - 400 request is invalid; the storage refuses its data
@@ -2327,7 +2328,7 @@ paths:
       description: |
         The items can be in any partitions. You can also pass the id
         that an item had when it was produced. The node then searches for the item for up to 10 seconds. An unknown id is not
-        an error, and is listed in `not_found`.
+        an error, and is listed in `not_found`. The kept record of a job that has ended is deleted too, unless you set `skip_ended`.
       x-body-max-bytes: 256000
       x-body-max-text: 250.0KiB
       parameters:
@@ -8796,6 +8797,12 @@ components:
           x-protobuf-name: ids
           x-protobuf-number: 3
           x-protobuf-type: repeated string
+        skip_ended:
+          description: Whether to skip the jobs that have completed, died or been cancelled. They keep their records, and `not_found` lists their ids.
+          type: boolean
+          x-protobuf-name: skipEnded
+          x-protobuf-number: 855
+          x-protobuf-type: bool
     StorageItemsRunRequest:
       type: object
       x-protobuf-message: querator.StorageItemsRunRequest

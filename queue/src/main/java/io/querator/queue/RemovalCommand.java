@@ -3,6 +3,7 @@ package io.querator.queue;
 import static java.util.Objects.requireNonNull;
 
 import io.querator.storage.job.JobPhase;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -73,6 +74,25 @@ public sealed interface RemovalCommand<R> extends Command<R> {
   record Delete(List<ItemId> ids) implements RemovalCommand<Boolean> {
     public Delete {
       ids = List.copyOf(ids);
+    }
+
+    @Override
+    public int items() {
+      return ids.size();
+    }
+  }
+
+  /// Deletes those of the items that have not ended, and returns their ids.
+  record DeleteUnfinished(List<ItemId> ids) implements RemovalCommand<Set<ItemId>> {
+    public DeleteUnfinished {
+      ids = List.copyOf(ids);
+    }
+
+    @Override
+    public Set<ItemId> combine(Set<ItemId> first, Set<ItemId> next) {
+      Set<ItemId> both = new HashSet<>(first);
+      both.addAll(next);
+      return both;
     }
 
     @Override

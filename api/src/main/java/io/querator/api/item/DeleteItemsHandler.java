@@ -52,7 +52,8 @@ final class DeleteItemsHandler implements CallHandler<StorageItemsDeleteRequest,
     PartitionSlot named = QueueLookup.partition(queue, request.getPartition());
     List<ItemId> ids = ids(request);
     BiFunction<PartitionSlot, Set<String>, List<String>> delete =
-        (slot, some) -> deleteOnOwner(queue, slot, some, context);
+        (slot, some) ->
+            deleteOnOwner(queue, slot, request.toBuilder().clearIds().addAllIds(some), context);
     if (!jobs.needsLookup(queue)) {
       return reply(ids, IdsByPartition.of(queue, ids, named).change(delete));
     }
@@ -74,20 +75,19 @@ final class DeleteItemsHandler implements CallHandler<StorageItemsDeleteRequest,
 
   /// @return the ids that the partition does not have
   private List<String> deleteOnOwner(
-      ServedQueue queue, PartitionSlot slot, Set<String> ids, RequestContext context) {
+      ServedQueue queue,
+      PartitionSlot slot,
+      StorageItemsDeleteRequest.Builder request,
+      RequestContext context) {
     StorageItemsDeleteRequest part =
-        StorageItemsDeleteRequest.newBuilder()
-            .setQueueName(queue.name())
-            .setPartition(slot.index())
-            .addAllIds(ids)
-            .build();
+        request.setQueueName(queue.name()).setPartition(slot.index()).build();
     try {
       return partition.on(queue, slot, part, context).getNotFoundList();
     } catch (MovedException e) {
       if (queue.partition(slot.key()) != null) {
         throw e;
       }
-      return List.copyOf(ids); // A partition that has been dropped in the meantime was empty.
+      return part.getIdsList(); // A partition that has been dropped in the meantime was empty.
     }
   }
 
@@ -110,7 +110,10 @@ final class DeleteItemsHandler implements CallHandler<StorageItemsDeleteRequest,
 
     PartitionJobs here =
         queues.service().jobs().in(queue, slot, deadlines.of(context, ItemSearches.TIMEOUT));
-    return reply(ids, JobRoutes.value(slot.index(), here.delete(ids)));
+    return reply(
+        ids,
+        JobRoutes.value(
+            slot.index(), request.getSkipEnded() ? here.deleteUnfinished(ids) : here.delete(ids)));
   }
 
   private static List<ItemId> ids(StorageItemsDeleteRequest request) {

@@ -342,6 +342,7 @@ final class FakeCalls implements LocalCalls {
     for (String id : request.getIdsList()) {
       jobs.queue(request.getQueueName())
           .find(id, "")
+          .filter(job -> !(request.getSkipEnded() && job.hasEnded()))
           .ifPresentOrElse(jobs::remove, () -> reply.addNotFound(id));
     }
     return reply.build();

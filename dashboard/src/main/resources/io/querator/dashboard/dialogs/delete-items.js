@@ -1,7 +1,7 @@
 // @ts-check
 // Deletes items of a queue: those that were selected, or all that a search finds.
 import { html, nothing } from '../lit-html.js';
-import { call } from '../data/api.js';
+import { Refusal, call, isRefusal } from '../data/api.js';
 import { ask, isAsking, redraw, told } from './dialog.js';
 import { count, number } from '../shared/format.js';
 import { MANY } from './queue-actions.js';
@@ -23,21 +23,59 @@ export const partsWarning = items => html`
     ? html`<p class="all"><b class="warn">A job may be waiting for a deleted part.</b> ${items.some(item => item.dead_from) ? 'That job then waits until its timeout. Cancel the part instead, so that it counts as failed.' : 'The part then counts as failed.'}</p>`
     : nothing}`;
 
-/** @param {string} queue_name @param {string[]} ids @returns {Promise<string[]>} the ids that were not found */
-const deleteIds = async (queue_name, ids) => (ids.length === 0 ? [] : ((await call('storage/items.delete', { queue_name, ids })).not_found ?? []));
+/** Whether an item was still to be run when it was shown. @param {StorageItem} item */
+const isUnfinished = item => !item.ended_at && !['dead', 'dead_lettering', 'redriving'].includes(item.phase);
 
-/**
- * A retry gives an item a new id, so the items that are not found are then deleted by their origins. Starting with the origins could
- * take a scan. A kept record is not followed, because its origin leads to the running job after a redrive.
- *
- * @param {string} queue
- * @param {StorageItem[]} items
- * @returns {Promise<number>} how many of them still existed
- */
-export async function deleteItems(queue, items) {
-  const missed = new Set(await deleteIds(queue, items.map(item => item.id)));
-  const origins = items.flatMap(({ id, origin, ended_at }) => (missed.has(id) && origin && origin !== id && !ended_at ? [origin] : []));
-  return items.length - missed.size + origins.length - (await deleteIds(queue, origins)).length;
+/** The calls of one dialog. A job that has ended since it was shown keeps its record, and is not counted. */
+export class Deletion {
+  #queue;
+  #skipsEnded = true;
+
+  /** @param {string} queue */
+  constructor(queue) {
+    this.#queue = queue;
+  }
+
+  /** The call, as the dialog shows it. @param {StorageItem[]} items @returns {[string, object]} */
+  request(items) {
+    const skips = items.every(isUnfinished);
+    return ['storage/items.delete', this.#body(items.map(item => (skips && item.origin) || item.id), skips)];
+  }
+
+  /**
+   * A retry gives an item a new id, so the items that are not found are then deleted by their origins. Starting with the origins could
+   * take a scan. A kept record is not followed, because its origin leads to the running job after a redrive.
+   *
+   * @param {StorageItem[]} items
+   * @returns {Promise<number>} how many of them were deleted
+   */
+  async run(items) {
+    const unfinished = items.filter(isUnfinished);
+    const missed = new Set(await this.#send(unfinished.map(item => item.id), true));
+    const origins = unfinished.flatMap(({ id, origin }) => (missed.has(id) && origin && origin !== id ? [origin] : []));
+    const missedAgain = await this.#send(origins, true);
+    const gone = await this.#send(items.filter(item => !isUnfinished(item)).map(item => item.id), false);
+    return items.length - missed.size + origins.length - missedAgain.length - gone.length;
+  }
+
+  /** @param {string[]} ids @param {boolean} areUnfinished */
+  #body(ids, areUnfinished) {
+    return { queue_name: this.#queue, ids, ...(areUnfinished && this.#skipsEnded && { skip_ended: true }) };
+  }
+
+  /** @param {string[]} ids @param {boolean} areUnfinished @returns {Promise<string[]>} the ids that were not found */
+  async #send(ids, areUnfinished) {
+    try {
+      return ids.length === 0 ? [] : ((await call('storage/items.delete', this.#body(ids, areUnfinished))).not_found ?? []);
+    } catch (problem) {
+      // Previous release: its nodes cannot skip ended jobs, and even a listed id can lead to a kept record.
+      if (!isRefusal(problem, 'too-old')) {
+        throw problem;
+      }
+      this.#skipsEnded = false;
+      throw new Refusal(400, 'Until all nodes are upgraded, this also deletes and counts the kept records of items that have ended in the meantime. Confirm again to delete anyway.', {});
+    }
+  }
 }
 
 /** @param {StorageItem[]} items */
@@ -50,7 +88,8 @@ const effects = items => html`<p class="all">${items.some(item => item.ended_at)
 const outcome = (deleted, total) => (deleted === total ? `Deleted ${count(deleted, 'item')}` : `Deleted ${number(deleted)} of ${count(total, 'item')}. The others had already left the queue`);
 
 /** @param {string} queue @param {StorageItem[]} chosen */
-export const deleteChosen = (queue, chosen) =>
+export function deleteChosen(queue, chosen) {
+  const deletion = new Deletion(queue);
   ask({
     title: `Delete ${count(chosen.length, 'item')} of ${queue}?`,
     body: () => effects(chosen),
@@ -58,9 +97,10 @@ export const deleteChosen = (queue, chosen) =>
     button: () => `Delete ${number(chosen.length)}`,
     harm: true,
     sure: () => (chosen.length > MANY ? queue : ''),
-    request: () => ['storage/items.delete', { queue_name: queue, ids: chosen.map(item => item.origin || item.id) }],
-    run: async () => outcome(await deleteItems(queue, chosen), chosen.length),
+    request: () => deletion.request(chosen),
+    run: async () => outcome(await deletion.run(chosen), chosen.length),
   });
+}
 
 /** Finds all matches while the dialog is open, and deletes exactly those. @param {Scan} shown */
 export async function deleteAll(shown) {
@@ -68,6 +108,7 @@ export async function deleteAll(shown) {
   const scan = new Scan({ ...shown.search, preview: undefined, sort: '', limit: AT_ONCE }, shown.group);
   /** @type {StorageItem[] | undefined} */
   let items;
+  const deletion = new Deletion(queue);
   let failure = '';
   let done = 0;
   let deleted = 0;
@@ -88,7 +129,7 @@ export async function deleteAll(shown) {
     run: async () => {
       const all = items ?? [];
       for (; done < all.length && isAsking(question); done += AT_ONCE) {
-        deleted += await deleteItems(queue, all.slice(done, done + AT_ONCE));
+        deleted += await deletion.run(all.slice(done, done + AT_ONCE));
         redraw();
       }
       return done < all.length ? `Stopped after deleting ${count(deleted, 'item')}` : outcome(deleted, all.length);

@@ -79,6 +79,8 @@ public record TurnPrefetch(
         }
         case RemovalCommand.Delete(var ids) ->
             ids.forEach(id -> addPosition(id, memory, positions));
+        case RemovalCommand.DeleteUnfinished(var ids) ->
+            ids.forEach(id -> addPosition(id, memory, positions));
         case RemovalCommand.Redrive(var items) ->
             items.forEach(item -> addPosition(item.id(), memory, positions));
         default -> {}
@@ -167,6 +169,7 @@ public record TurnPrefetch(
           TransferCommand.IsSettled _,
           TransferCommand.LegacyForgetDead _,
           RemovalCommand.Delete _,
+          RemovalCommand.DeleteUnfinished _,
           JobCommand.RunNow _,
           JobCommand.Reschedule _,
           RemovalCommand.Redrive _,

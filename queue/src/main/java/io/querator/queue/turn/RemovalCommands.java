@@ -19,8 +19,10 @@ import io.querator.storage.item.StoredItem;
 import io.querator.storage.item.Subqueue;
 import io.querator.storage.job.JobPhase;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.stream.Gatherers;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -141,6 +143,19 @@ public final class RemovalCommands {
     return true;
   }
 
+  Set<ItemId> delete(RemovalCommand.DeleteUnfinished delete) {
+    Set<ItemId> deleted = new HashSet<>();
+    for (ItemId id : delete.ids()) {
+      ItemHead row = stored.get(id.position());
+      if (id.partition().equals(memory.key())
+          && (row == null || row.isUnfinished())
+          && delete(id)) {
+        deleted.add(id);
+      }
+    }
+    return deleted;
+  }
+
   private void deleteDamaged(ItemId id) {
     ItemHead row = memory.damage.find(id);
     if (row != null && !turn.changes().takes(row.position()) && !turn.defers(row)) {
@@ -179,26 +194,29 @@ public final class RemovalCommands {
     return head != null && head.isQueued() && id.names(head) ? head : null;
   }
 
-  private void delete(ItemId id) {
+  /// @return whether this turn has deleted the item
+  private boolean delete(ItemId id) {
     long position = id.position();
     ItemHead row = stored.get(position);
     if (row != null && turn.defers(row)) {
-      return;
+      return false;
     }
     ItemHead leased = memory.leases.find(id);
     if (leased != null) {
       turn.attempts().end(leased, new AttemptEnd.Deleted());
-      return;
+      return true;
     }
 
     if (row != null && row.isKept() && id.names(row) && !turn.changes().takes(position)) {
       turn.chain().deleteKept(row);
-      return;
+      return true;
     }
     ItemHead head = memory.leases.holds(position) ? null : unleased(position);
-    if (head != null && id.names(head)) {
-      deleteUnleased(head);
+    if (head == null || !id.names(head)) {
+      return false;
     }
+    deleteUnleased(head);
+    return true;
   }
 
   /// Completes an item that is waiting or delayed.

@@ -409,6 +409,7 @@ public final class Turn {
               new Rescheduling(turnContext, removals).run(reschedule);
           case JobCommand.RunNow run -> new EarlyRuns(this, turnContext, removals).run(run);
           case RemovalCommand.Delete delete -> removals.delete(delete);
+          case RemovalCommand.DeleteUnfinished delete -> removals.delete(delete);
           case RemovalCommand.Redrive redrive -> removals.redrive(redrive);
           case TransferCommand.LegacyForgetDead(var keys) -> {
             keys.forEach(turnContext.changes()::removeKey);

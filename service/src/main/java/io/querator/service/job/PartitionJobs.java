@@ -14,9 +14,11 @@ import io.querator.service.browse.ListedItem;
 import io.querator.service.routing.Placed;
 import io.querator.storage.LookupLimit;
 import io.querator.storage.StorageException;
+import io.querator.storage.item.ItemHead;
 import io.querator.storage.item.Position;
 import io.querator.storage.item.StoredItem;
 import io.querator.storage.job.JobPhase;
+import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashSet;
 import java.util.List;
@@ -24,7 +26,9 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.BiFunction;
 import java.util.function.Function;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -86,8 +90,21 @@ public final class PartitionJobs {
   ///
   /// @return the ids for which a row was found
   public Outcome<Set<ItemId>> delete(Collection<ItemId> ids) {
+    return deleteWith((search, deletedRows) -> deleteAll(search, ids, deletedRows));
+  }
+
+  /// Deletes the jobs that have not ended, and leaves all kept records.
+  ///
+  /// @return the ids whose jobs were deleted
+  public Outcome<Set<ItemId>> deleteUnfinished(Collection<ItemId> ids) {
+    return deleteWith((search, deletedRows) -> deleteUnfinished(search, ids, deletedRows));
+  }
+
+  /// @param deletion adds each row that it deletes to the given set
+  private Outcome<Set<ItemId>> deleteWith(
+      BiFunction<JobSearch, Set<ItemId>, Outcome<Set<ItemId>>> deletion) {
     Set<ItemId> deletedRows = new HashSet<>();
-    Outcome<Outcome<Set<ItemId>>> outcome = run(search -> deleteAll(search, ids, deletedRows));
+    Outcome<Outcome<Set<ItemId>>> outcome = run(search -> deletion.apply(search, deletedRows));
     Outcome<Set<ItemId>> result =
         outcome instanceof Done<Outcome<Set<ItemId>>>(var inner) ? inner : failed(outcome);
     return result instanceof Done<?> || deletedRows.isEmpty()
@@ -121,16 +138,41 @@ public final class PartitionJobs {
                       || Position.number(job.id().position()) >= firstNew)
               .toList();
     }
-    return deleteDamaged(search.rows, ids, found.keySet());
+    return deleteDamaged(search.rows, ids, _ -> true, found.keySet());
+  }
+
+  private static Outcome<Set<ItemId>> deleteUnfinished(
+      JobSearch search, Collection<ItemId> ids, Set<ItemId> deletedRows) {
+    Set<ItemId> deleted = new HashSet<>();
+    Set<ItemId> triedRows = new HashSet<>();
+    Map<ItemId, Job> jobs = search.byIds(ids, 0);
+    while (true) {
+      jobs.values()
+          .removeIf(job -> job.stage() != Job.Stage.UNFINISHED || triedRows.contains(job.id()));
+      if (jobs.isEmpty()) {
+        return deleteDamaged(search.rows, ids, ItemHead::isUnfinished, deleted);
+      }
+      List<ItemId> current = jobs.values().stream().map(Job::id).distinct().toList();
+      Outcome<Set<ItemId>> outcome = search.rows.call(new RemovalCommand.DeleteUnfinished(current));
+      if (!(outcome instanceof Done<Set<ItemId>>(var rows))) {
+        return outcome;
+      }
+      triedRows.addAll(current);
+      deletedRows.addAll(rows);
+      List<ItemId> movedOrEnded = new ArrayList<>();
+      jobs.forEach((id, job) -> (rows.contains(job.id()) ? deleted : movedOrEnded).add(id));
+      jobs = search.byIds(movedOrEnded, 0);
+    }
   }
 
   /// Deletes the damaged rows with these ids, which no lookup finds, and adds them to `found`.
   private static Outcome<Set<ItemId>> deleteDamaged(
-      JobRows rows, Collection<ItemId> ids, Set<ItemId> found) {
+      JobRows rows, Collection<ItemId> ids, Predicate<ItemHead> wanted, Set<ItemId> found) {
     Damage damage = rows.partition.damage();
     List<ItemId> damaged =
         ids.stream()
-            .filter(id -> id.partition().equals(rows.slot.key()) && damage.find(id) != null)
+            .filter(id -> id.partition().equals(rows.slot.key()))
+            .filter(id -> damage.find(id) instanceof ItemHead row && wanted.test(row))
             .toList();
     Outcome<Boolean> deleted =
         damaged.isEmpty() ? new Done<>(true) : rows.call(new RemovalCommand.Delete(damaged));

@@ -3,7 +3,7 @@
 import { html, nothing } from '../../lit-html.js';
 import { call, curl } from '../../data/api.js';
 import { cancel, isCancellable } from '../../dialogs/cancel.js';
-import { deleteItems, partsWarning } from '../../dialogs/delete-items.js';
+import { Deletion, partsWarning } from '../../dialogs/delete-items.js';
 import { ask, below, field, given, text as input, told } from '../../dialogs/dialog.js';
 import { copy } from '../../shared/widgets.js';
 import { wouldWaitAgain } from '../../data/step-records.js';
@@ -153,6 +153,7 @@ function giveUp(info, partition, item) {
 
 /** @param {Job} job @param {boolean} mayCancel */
 function remove({ info, item, found: { dead_queue } }, mayCancel) {
+  const deletion = new Deletion(info.queue_name);
   ask({
     title: 'Delete this item?',
     body: () => html`<p class="all">${item.ended_at && dead_queue
@@ -162,9 +163,9 @@ function remove({ info, item, found: { dead_queue } }, mayCancel) {
     button: () => 'Delete',
     dismiss: 'Go back',
     harm: true,
-    request: () => ['storage/items.delete', { queue_name: info.queue_name, ids: [item.origin || item.id] }],
+    request: () => deletion.request([item]),
     run: async () => {
-      if ((await deleteItems(info.queue_name, [item])) === 0) {
+      if ((await deletion.run([item])) === 0) {
         return 'Nothing was deleted, because the item had already left the queue';
       }
       go(link(['queue', info.queue_name, 'items']));

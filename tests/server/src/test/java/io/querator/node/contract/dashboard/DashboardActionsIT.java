@@ -8,6 +8,7 @@ import static org.awaitility.Awaitility.await;
 
 import com.microsoft.playwright.Locator;
 import com.microsoft.playwright.Page;
+import com.microsoft.playwright.Route;
 import io.querator.client.Call;
 import io.querator.client.message.APIKeysListRequest;
 import io.querator.client.message.ClusterNodeRequest;
@@ -16,6 +17,7 @@ import io.querator.client.message.QueueInfo;
 import io.querator.client.message.QueueProduceItem;
 import io.querator.client.message.QueueProduceRequest;
 import io.querator.client.message.StorageItem;
+import io.querator.client.message.StorageItemsSearchRequest;
 import io.querator.client.task.Job;
 import io.querator.client.task.TaskQueue;
 import io.querator.client.task.Tasks;
@@ -35,6 +37,8 @@ import java.util.List;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /// Each action affects what its dialog showed, and reports what happened.
 @Tag("long")
@@ -148,6 +152,71 @@ final class DashboardActionsIT extends DashboardWorkflows {
 
     awaitNote("Deleted 3 items");
     assertThat(queue(queue).total()).isZero();
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void sparesTheRecordsOfSelectedItemsThatEndMeanwhile(boolean wereRetried) {
+    String queue = calls.keeping();
+    produce(queue, 4, to("", ""));
+    if (wereRetried) {
+      retryAll(queue, 4);
+    }
+    pressDelete(queue + "/waiting", 4);
+
+    complete(queue, 1);
+    calls.fail(calls.lease(queue), "card declined", true);
+    calls.lease(queue);
+    tab.confirm();
+
+    awaitNote("Deleted 2 of 4 items");
+    await().atMost(PATIENCE).until(() -> queue(queue).total() == 0);
+    assertThat(kept(queue)).isEqualTo(2);
+
+    pressDelete(queue + "/kept", 2);
+    tab.confirm();
+    awaitNote("Deleted 2 items");
+    assertThat(kept(queue)).isZero();
+  }
+
+  /// Previous release: a cluster that has one of its nodes refuses `skip_ended`.
+  @Test
+  void asksAgainIfTheClusterCannotSpareEndedJobs() {
+    String queue = calls.keeping();
+    produce(queue, 1, to("", ""));
+    String tooOld = "{\"message\":\"too old\",\"details\":{\"reason\":\"too-old\"}}";
+    page.route(
+        "**" + Call.STORAGE_ITEMS_DELETE.path(),
+        route -> {
+          if (requireNonNull(route.request().postData()).contains("skip_ended")) {
+            route.fulfill(new Route.FulfillOptions().setStatus(400).setBody(tooOld));
+          } else {
+            route.resume();
+          }
+        });
+    pressDelete(queue + "/waiting", 1);
+
+    tab.yes().click();
+    tab.awaitText("also deletes and counts the kept records");
+    assertThat(queue(queue).total()).isOne();
+    tab.confirm();
+
+    awaitNote("Deleted 1 item");
+    assertThat(queue(queue).total()).isZero();
+    assertOnlyFailed("items.delete");
+  }
+
+  private void pressDelete(String list, int items) {
+    tab.open("#/queue/" + list);
+    page.getByLabel("Select all").check();
+    tab.press("Delete " + items);
+  }
+
+  private int kept(String queue) {
+    return client
+        .searchItems(
+            StorageItemsSearchRequest.newBuilder().setQueueName(queue).setState("kept").build())
+        .getItemsCount();
   }
 
   private void kill(String queue, int items, String reference) {

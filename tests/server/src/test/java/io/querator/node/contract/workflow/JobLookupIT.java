@@ -33,6 +33,7 @@ import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.EnumSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /// The id from a produce works in every call, without a partition.
 @ExtendWith(JobNodes.class)
@@ -72,6 +73,28 @@ class JobLookupIT {
 
     assertThat(queue.delete(api, withUnknown)).containsExactly(Contract.FOREIGN_ID);
     assertThat(queue.delete(api, ids)).isEqualTo(ids);
+  }
+
+  @ParameterizedTest
+  @ValueSource(ints = {1, 3})
+  void deletesOnlyUnfinishedJobsWithSkipEnded(int partitions) {
+    ApiClient api = JobNodes.on(Database.POSTGRES).api();
+    var calls = JobNodes.calls(Database.POSTGRES);
+    String queue = calls.queue(put -> put.setKeep("1h").setRequestedPartitions(partitions));
+    String completed = calls.produce(queue, "a");
+    calls.complete(calls.lease(queue), "");
+    String retried = calls.produce(queue, "b");
+    calls.fail(calls.lease(queue), "busy", false);
+    var request =
+        StorageItemsDeleteRequest.newBuilder()
+            .setQueueName(queue)
+            .addAllIds(List.of(completed, retried, calls.produce(queue, "c")));
+
+    Reply skipping = api.ok(Call.STORAGE_ITEMS_DELETE, request.setSkipEnded(true));
+    Reply plain = api.ok(Call.STORAGE_ITEMS_DELETE, request.clearSkipEnded());
+
+    assertThat(skipping.getNotFoundList()).containsExactly(completed);
+    assertThat(plain.getNotFoundList()).hasSize(2).doesNotContain(completed);
   }
 
   @Test
