@@ -111,10 +111,10 @@ public record ScheduleHandlers(
 
   private Schedule setPaused(Schedule request, ServedQueue queue, RequestContext context) {
     context.access().check(Permission.QUEUE_PRODUCE, queue.record().namespace(), queue.name());
+    String name = ScheduleChecks.name(request.getName());
     if (request.getDryRun()) {
       throw Refusals.invalid("dry_run is invalid; cannot be given with 'only_paused'");
     }
-    String name = ScheduleChecks.name(request.getName());
     OwnerCall owner = new OwnerCall(queue, context, TIMEOUT);
     return owner.route(
         Call.SCHEDULES_PUT,
