@@ -20,11 +20,20 @@ class FakeDeletionTest {
       client.putQueue(QueuesPutRequest.newBuilder().setQueueName("q").setKeep("1h").build());
       var item = QueueProduceItem.newBuilder().setUtf8("a");
       var produce = QueueProduceRequest.newBuilder().setQueueName("q");
-      List<String> ids = client.produce(produce.addItems(item).addItems(item).build()).getIdsList();
+      List<String> ids =
+          client
+              .call(
+                  Call.QUEUE_PRODUCE,
+                  produce.addItems(item).addItems(item).build(),
+                  Duration.ofSeconds(10))
+              .getIdsList();
       var cancel = QueueCancelRequest.newBuilder().setQueueName("q").addIds(ids.getFirst());
       client.call(Call.QUEUE_CANCEL, cancel.build(), Duration.ofSeconds(10));
       var delete =
-          StorageItemsDeleteRequest.newBuilder().setQueueName("q").addAllIds(ids).setSkipEnded(true);
+          StorageItemsDeleteRequest.newBuilder()
+              .setQueueName("q")
+              .addAllIds(ids)
+              .setSkipEnded(true);
 
       var reply = client.call(Call.STORAGE_ITEMS_DELETE, delete.build(), Duration.ofSeconds(10));
 
