@@ -147,7 +147,10 @@ class FindItemIT {
                         .getText())
                 .isEqualTo("The dead-letter queue '" + dead.name() + "' has 1 item."));
     assertThat(server.api().refused(Call.QUEUE_EXPLAIN, explain.setId("order-17")).getDetailsMap())
-        .hasEntrySatisfying("advice", advice -> assertThat(advice).contains("by its reference").doesNotContain("storage/items"));
+        .hasEntrySatisfying(
+            "advice",
+            advice ->
+                assertThat(advice).contains("by its reference").doesNotContain("storage/items"));
   }
 
   private String refusal(TestQueue queue, String id) {
