@@ -149,5 +149,7 @@ def test_a_deletion_can_skip_ended_jobs() -> None:
     ids = client.call("queue.produce", queue | {"items": [{"utf8": "a"}, {"utf8": "b"}]})["ids"]
     client.call("queue.cancel", queue | {"ids": ids[:1]})
 
-    assert client.call("storage/items.delete", queue | {"ids": ids, "skip_ended": True})["not_found"] == ids[:1]
+    assert (
+        client.call("storage/items.delete", queue | {"ids": ids, "skip_ended": True})["not_found"] == ids[:1]
+    )
     assert client.call("storage/items.delete", queue | {"ids": ids})["not_found"] == ids[1:]
