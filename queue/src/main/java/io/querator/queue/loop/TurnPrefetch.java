@@ -125,7 +125,7 @@ public record TurnPrefetch(
                     addUniqueKey(one.item().content(), keys);
                   }
                   case FOLLOW_UP -> addFollowUpKeys(one.item().content(), keys);
-                  case REPORT -> {}
+                  case REPORT, COPY -> {}
                 }
               });
       case TransferCommand.AcceptOutbox accept -> addKeys(accept.produce(), keys);
