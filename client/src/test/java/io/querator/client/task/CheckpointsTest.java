@@ -340,7 +340,7 @@ final class CheckpointsTest {
 
     assertThat(node.run(worker)).hasSize(10).allMatch(ending -> ending.error().contains("keep"));
     assertThat(effects).isEmpty();
-    assertThat(job.status().state()).isEqualTo(JobState.GONE);
+    assertThat(job.status().state()).isEqualTo(JobState.DEAD);
   }
 
   @Test
