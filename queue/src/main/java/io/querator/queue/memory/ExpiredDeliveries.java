@@ -86,6 +86,13 @@ public final class ExpiredDeliveries {
     }
   }
 
+  /// A clear does not visit the rows that it removes, so it forgets the deliveries of all rows.
+  public void forgetAll() {
+    byDelivery.clear();
+    byPosition.clear();
+    charge();
+  }
+
   void evictExcess() {
     for (long excess = share.excess(); excess > 0; excess -= DELIVERY_BYTES) {
       forgetOldest();

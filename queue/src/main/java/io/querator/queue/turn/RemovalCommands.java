@@ -68,6 +68,7 @@ public final class RemovalCommands {
       memory.clearNotQueued();
       memory.chains.suspended.clearScheduled();
     }
+    memory.expiredDeliveries.forgetAll();
     memory.chains.watches.allChanged();
     turn.changes().lowWater(memory.lowWater());
     return true;

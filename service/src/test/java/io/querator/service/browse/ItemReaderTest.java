@@ -184,7 +184,7 @@ class ItemReaderTest {
     ItemId leased = all.get(1);
     List<ItemId> asked = new ArrayList<>(all);
     asked.add(scheduled);
-    asked.add(new ItemId(leased.second() + 1, leased.partition(), leased.serial()));
+    asked.add(new ItemId(leased.second() - 1, leased.partition(), leased.serial()));
     asked.add(new ItemId(leased.second(), new PartitionKey(9), leased.serial()));
 
     assertThat(service.node.items().states(queue, slot(queue), asked, service.soon()))
