@@ -375,6 +375,9 @@ public final class ItemReader {
   /// @throws StorageException if the partition's storage is unavailable
   public Outcome<Optional<ItemLocation>> locate(
       ServedQueue queue, PartitionSlot slot, ItemId id, long deadline) {
+    if (!id.partition().equals(slot.key())) {
+      return new Done<>(Optional.empty());
+    }
     Outcome<ItemLocation> located = queue.call(slot, new Locate(id), deadline);
     Partition partition = slot.partition(deadline);
     if (!(located instanceof Done<ItemLocation>(var where)) || partition == null) {

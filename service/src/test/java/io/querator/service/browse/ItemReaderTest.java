@@ -172,6 +172,17 @@ class ItemReaderTest {
   }
 
   @Test
+  void doesNotLocateAnIdOfAnotherPartitionAtTheSamePosition() {
+    ServedQueue queue = service.queue(1);
+    service.produce(queue, "a");
+    ItemId own = ids(list(queue, Kind.READY, null, 1)).getFirst();
+    ItemId foreign = new ItemId(own.second(), new PartitionKey(9), own.serial());
+
+    assertThat(service.node.items().locate(queue, slot(queue), foreign, service.soon()))
+        .isEqualTo(new Done<>(Optional.empty()));
+  }
+
+  @Test
   void knowsWhyAnItemIsNotLeased() {
     ServedQueue queue = service.queue(1);
     service.produce(queue, "a", "b", "c", "d");

@@ -246,7 +246,7 @@ final class WorkIT {
       assertThat(worker.stop().with(0).each("result")).containsExactly("released");
 
       await().atMost(User.PATIENCE).until(() -> child.info().command().isEmpty());
-      assertThat(user.items(queue, "attempts")).containsExactly("0");
+      assertThat(user.ok("items -o json", queue).each("attempts")).containsExactly("0");
     }
   }
 
@@ -289,7 +289,7 @@ final class WorkIT {
 
     assertThat(user.run(work + "--", script).with(1).err()).contains("CRLF");
 
-    assertThat(user.items(queue, "attempts")).containsExactly("0");
+    assertThat(user.ok("items -o json", queue).each("attempts")).containsExactly("0");
   }
 
   @Test
@@ -382,6 +382,6 @@ final class WorkIT {
           .contains("cannot connect");
     }
 
-    assertThat(user.items(queue, "attempts")).containsExactly("0");
+    assertThat(user.ok("items -o json", queue).each("attempts")).containsExactly("0");
   }
 }

@@ -133,7 +133,7 @@ class KeysIT {
       assertThat(oldestReader(server)).isGreaterThan(2);
       try (QueratorClient client = client(server, key)) {
         String id = client.keys(APIKeysListRequest.getDefaultInstance()).getItems(0).getId();
-        client.deleteKey(APIKeysDeleteRequest.newBuilder().setId(id).build());
+        client.deleteKey(APIKeysDeleteRequest.newBuilder().setId(id).setForce(true).build());
       }
       Files.delete(file);
       server.restart();
