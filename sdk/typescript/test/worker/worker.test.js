@@ -26,7 +26,7 @@ nodeTest("completes and leases in one call, for no more items than it has slots"
   const tap = tapped();
   let started = 0;
   const handle = ({ signal }) => ++started > 45 && once(signal, "abort");
-  const worker = start(handle, { client: tap.client, concurrency: 10 });
+  const worker = start(handle, { client: tap.client, concurrency: 10, prefetch: 0 });
   await until(() => worker.counts.completed === 45 && started === 55);
   assert.equal((await client.queueStats(queue)).leased, 10);
   assert.ok(tap.calls.some((call) => verbOf(call) === "next" && call.ids.length > 1));
