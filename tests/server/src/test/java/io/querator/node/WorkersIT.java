@@ -45,6 +45,7 @@ final class WorkersIT {
 
   /// Each has a replacement for the manual's job, which ends when there is a file of the job's
   /// name.
+  /// The job sleeps between its checks for that file.
   private enum Language {
     PYTHON(
         "python3",
@@ -221,6 +222,7 @@ final class WorkersIT {
   private static String withHeartbeats() throws IOException {
     List<String> blocks = Language.PYTHON.blocks();
     String text = blocks.getFirst().substring(0, blocks.getFirst().indexOf(LOOP)) + blocks.get(1);
+    // The guide's pause between heartbeats would outlast the test's short lease.
     return Language.PYTHON.gated(replace(text, "sleep(20)", "sleep(1)"));
   }
 
