@@ -44,8 +44,7 @@ final class WorkersIT {
   private static final String LOOP = "while True:\n    for item";
 
   /// Each has a replacement for the manual's job, which ends when there is a file of the job's
-  /// name.
-  /// The job sleeps between its checks for that file.
+  /// name. The job sleeps between its checks for that file.
   private enum Language {
     PYTHON(
         "python3",
