@@ -140,7 +140,7 @@ final class FlowHistory {
     loop.settle();
     loop.nextCommit = CommitFault.NONE;
     if (!undisturbed) {
-      model.mayHaveReloaded();
+      model.mayHaveForgottenDeliveries();
     }
     afterTurn.forEach(Runnable::run);
     afterTurn.clear();
@@ -185,7 +185,7 @@ final class FlowHistory {
         };
     loop.loop.step();
     loop.duringRead = () -> {};
-    model.mayHaveReloaded();
+    model.mayHaveForgottenDeliveries();
     if (loop.loop.stats().status() == PartitionStats.Status.FAILING) {
       assertThat(loop.room.leave(waiter, Outcome.Reason.TIMEOUT)).isTrue();
       restart();
@@ -255,13 +255,15 @@ final class FlowHistory {
   private void clear(RemovalCommand.Clear clear) {
     submit(
         clear,
-        _ ->
-            model.items.removeIf(item ->
-                switch (item.state) {
-                  case SCHEDULED -> clear.scheduled();
-                  case WAITING -> clear.ready();
-                  case LEASED -> clear.ready() && clear.leased();
-                }));
+        _ -> {
+          model.mayHaveForgottenDeliveries();
+          model.items.removeIf(item ->
+              switch (item.state) {
+                case SCHEDULED -> clear.scheduled();
+                case WAITING -> clear.ready();
+                case LEASED -> clear.ready() && clear.leased();
+              });
+        });
   }
 
   private void produce(long at) {

@@ -101,7 +101,7 @@ final class FlowModel {
   /// By the ids of the deliveries whose leases have run out.
   private final Map<ItemId, Item> expired = new LinkedHashMap<>();
 
-  /// Those of them that a reload may have forgotten.
+  /// Those of them that a reload or a clear may have forgotten.
   private final Set<ItemId> forgettable = new HashSet<>();
 
   private final Flow flow;
@@ -350,7 +350,7 @@ final class FlowModel {
             .noneMatch(other -> other.sharesGroup(item) && (strict || other.sharesSubqueue(item)));
   }
 
-  void mayHaveReloaded() {
+  void mayHaveForgottenDeliveries() {
     forgettable.addAll(expired.keySet());
   }
 
@@ -365,7 +365,7 @@ final class FlowModel {
   /// A new owner does not know the hold.
   void restarted() {
     heldUntil = 0;
-    mayHaveReloaded();
+    mayHaveForgottenDeliveries();
   }
 
   long blockedGroups() {
