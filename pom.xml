@@ -19,7 +19,9 @@
     <module>storage</module>
     <module>tests/fixtures</module>
     <module>queue</module>
-    <module>client</module>
+    <module>protocol</module>
+    <module>sdk/java</module>
+    <module>webhook</module>
     <module>access</module>
     <module>cluster</module>
     <module>tests/storage</module>
@@ -193,6 +195,16 @@
       <dependency>
         <groupId>io.querator</groupId>
         <artifactId>querator-queue</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.querator</groupId>
+        <artifactId>querator-protocol</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.querator</groupId>
+        <artifactId>querator-webhook</artifactId>
         <version>${project.version}</version>
       </dependency>
       <dependency>

@@ -18,7 +18,7 @@
     </dependency>
     <dependency>
       <groupId>io.querator</groupId>
-      <artifactId>querator-client</artifactId>
+      <artifactId>querator-protocol</artifactId>
     </dependency>
     <!-- Records are kept as JSON. -->
     <dependency>

@@ -19,6 +19,10 @@
   <dependencies>
     <dependency>
       <groupId>io.querator</groupId>
+      <artifactId>querator-protocol</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>io.querator</groupId>
       <artifactId>querator-client</artifactId>
     </dependency>
     <!-- For the embedded PostgreSQL alone, see ArchitectureTest. -->

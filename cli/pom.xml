@@ -19,7 +19,19 @@
     </dependency>
     <dependency>
       <groupId>io.querator</groupId>
+      <artifactId>querator-protocol</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>io.querator</groupId>
       <artifactId>querator-client</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>io.querator</groupId>
+      <artifactId>querator-webhook</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>commons-io</groupId>
+      <artifactId>commons-io</artifactId>
     </dependency>
     <dependency>
       <groupId>com.fasterxml.jackson.core</groupId>

@@ -28,6 +28,10 @@
     </dependency>
     <dependency>
       <groupId>io.querator</groupId>
+      <artifactId>querator-protocol</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>io.querator</groupId>
       <artifactId>querator-client</artifactId>
     </dependency>
     <dependency>
@@ -235,7 +239,7 @@
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-dependency-plugin</artifactId>
         <executions>
-          <!-- CommandsJarIT finds what cli and client lack here. The last five are the log of a worker. -->
+          <!-- CommandsJarIT finds what these modules lack here. The last five are the log of a worker. -->
           <execution>
             <id>libraries-of-commands</id>
             <goals>
@@ -244,7 +248,8 @@
             <phase>prepare-package</phase>
             <configuration>
               <includeScope>runtime</includeScope>
-              <includeArtifactIds>querator-cli,querator-client,querator-storage,picocli,fastcsv,snakeyaml-engine,protobuf-java,HdrHistogram,jspecify,
+              <includeArtifactIds>querator-cli,querator-client,querator-protocol,querator-storage,querator-webhook,
+                picocli,fastcsv,snakeyaml-engine,protobuf-java,HdrHistogram,jspecify,commons-io,httpclient5,httpcore5,httpcore5-h2,
                 jackson-annotations,jackson-core,jackson-databind,opentelemetry-api,opentelemetry-common,opentelemetry-context,
                 slf4j-api,slf4j-jdk-platform-logging,jul-to-slf4j,logback-classic,logback-core</includeArtifactIds>
               <prefix>lib</prefix>

@@ -22,7 +22,7 @@
     </dependency>
     <dependency>
       <groupId>io.querator</groupId>
-      <artifactId>querator-client</artifactId>
+      <artifactId>querator-protocol</artifactId>
     </dependency>
     <dependency>
       <groupId>io.querator</groupId>

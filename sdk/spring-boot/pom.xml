@@ -30,6 +30,12 @@
       <groupId>io.querator</groupId>
       <artifactId>querator-client</artifactId>
     </dependency>
+    <!-- Applications get these classes with querator-client. -->
+    <dependency>
+      <groupId>io.querator</groupId>
+      <artifactId>querator-protocol</artifactId>
+      <optional>true</optional>
+    </dependency>
     <dependency>
       <groupId>tools.jackson.core</groupId>
       <artifactId>jackson-databind</artifactId>

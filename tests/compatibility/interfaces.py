@@ -9,13 +9,13 @@ from xml.etree import ElementTree
 import griffe
 
 from breaks import require_intended
-from workspace import CURRENT_JAR, HERE, JAVA, ROOT, WORK, CheckFailed, Release, libraries, run
+from workspace import CURRENT_JAR, HERE, JAVA, ROOT, WORK, CheckFailed, Release, client_jars, run
 
 BUF = "@bufbuild/buf@1.76.0"
 BUF_FOUND_BREAKS = 100
 
 # Users generate code from the API's schema. Between nodes, only the encoding matters.
-BUF_RULES = {"client/src/main/proto": "FILE", "node/src/main/proto": "WIRE"}
+BUF_RULES = {"protocol": "FILE", "node": "WIRE"}
 
 # With these words, the comment of a public Java class or of a package says that programs must not use it.
 DECLARED_INTERNAL = re.compile("not part of the API|may change in any release", re.IGNORECASE)
@@ -25,9 +25,9 @@ def java_api(release: Release) -> str:
     report = WORK / "japicmp.xml"
     run(
         *(*JAVA, "-cp", release.dependencies("."), "japicmp.JApiCmp"),
-        *("--old", f"{libraries(release.jar, 'querator-client')};{release.starter(release.jar)}"),
+        *("--old", f"{client_jars(release.jar)};{release.starter(release.jar)}"),
         *("--old-classpath", release.starter_class_path(release.jar)),
-        *("--new", f"{libraries(CURRENT_JAR, 'querator-client')};{release.starter(CURRENT_JAR)}"),
+        *("--new", f"{client_jars(CURRENT_JAR)};{release.starter(CURRENT_JAR)}"),
         *("--new-classpath", release.starter_class_path(CURRENT_JAR)),
         # Each new Protobuf field adds methods to these interfaces, which only generated classes implement.
         *("--exclude", "io.querator.client.message.*OrBuilder"),
@@ -48,11 +48,12 @@ def java_api(release: Release) -> str:
 
 def _java_internals(release: Release) -> Iterator[str]:
     """The names of the packages and top-level classes that the release declares to be internal."""
-    sources = release.sources / "client/src/main/java"
-    for file in sources.rglob("*.java"):
-        comment = " ".join(re.findall(r"(?m)^/// (.*)", file.read_text("utf-8")))
-        if DECLARED_INTERNAL.search(comment):
-            yield ".".join(file.relative_to(sources).with_suffix("").parts).removesuffix(".package-info")
+    for module in ("protocol", "sdk/java"):
+        sources = release.module(module) / "src/main/java"
+        for file in sources.rglob("*.java"):
+            comment = " ".join(re.findall(r"(?m)^/// (.*)", file.read_text("utf-8")))
+            if DECLARED_INTERNAL.search(comment):
+                yield ".".join(file.relative_to(sources).with_suffix("").parts).removesuffix(".package-info")
 
 
 def _java_breaks(name: str, element: ElementTree.Element) -> Iterator[str]:
@@ -107,10 +108,10 @@ def typescript_api(release: Release) -> str:
 
 def protobuf(release: Release) -> str:
     breaks = []
-    for folder, rules in BUF_RULES.items():
+    for module, rules in BUF_RULES.items():
         config = json.dumps({"version": "v1", "breaking": {"use": [rules]}})
-        against = release.sources / folder
-        command: list[str | Path] = ["npx", "--yes", BUF, "breaking", ROOT / folder, "--against", against]
+        folder, against = (each / "src/main/proto" for each in (ROOT / module, release.module(module)))
+        command: list[str | Path] = ["npx", "--yes", BUF, "breaking", folder, "--against", against]
         breaks += run(*command, "--config", config, also_ok=BUF_FOUND_BREAKS).splitlines()
     require_intended("protobuf", breaks)
     return "no unintended break in the API or between nodes"

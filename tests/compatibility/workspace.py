@@ -71,6 +71,11 @@ def libraries(jar: Path, pattern: str) -> str:
     return os.pathsep.join(str(jar.parent / name) for name in re.findall(rf"lib/{pattern}\S*\.jar", manifest))
 
 
+def client_jars(jar: Path) -> str:
+    """The jars of a node that make up the published Java client, in the form that japicmp takes."""
+    return libraries(jar, "querator-(?:client|protocol)").replace(os.pathsep, ";")
+
+
 def node_command(jar: Path) -> list[str]:
     cache = jar.with_suffix(".aot")
     return [*JAVA, *([f"-XX:AOTCache={cache}"] if cache.exists() else []), "-jar", str(jar)]
@@ -142,9 +147,14 @@ class Release:
         with _locked("maven"):
             return Path(run(ROOT / "bin/released-jar").strip())
 
+    def module(self, name: str) -> Path:
+        """The release's folder of one of today's modules."""
+        # Previous release: it has both in one module, which tools.xml names too.
+        return self.sources / ("client" if name in ("protocol", "sdk/java") else name)
+
     def dependencies(self, module: str) -> str:
         """The test class path of a module in tools.xml, without Querator. The tools are the module `.`."""
-        file = self.sources / module / "dependencies.txt"
+        file = self.module(module) / "dependencies.txt"
         with _locked("maven"):
             if not file.exists():
                 for name in (STARTER, *SPRING_EXAMPLES):
@@ -164,8 +174,9 @@ class Release:
         return file.read_text()
 
     def client_class_path(self, jar: Path) -> str:
-        """The Java client of a node, with the Protobuf runtime that it was generated for."""
-        return libraries(jar, "(?:querator-client|protobuf-java)") + os.pathsep + self.dependencies("client")
+        """The Java client of a node, with its HTTP client and the Protobuf runtime that it was generated for."""
+        names = "(?:querator-client|querator-protocol|protobuf-java|httpc|commons-io|slf4j-api)"
+        return libraries(jar, names) + os.pathsep + self.dependencies("sdk/java")
 
     def starter_class_path(self, jar: Path) -> str:
         """What the Spring Boot starter needs, with the Java client of a node."""

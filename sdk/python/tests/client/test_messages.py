@@ -11,7 +11,7 @@ from support import until
 from querator import Done, GiveBack, NewItem, RetryLater, Worker
 from querator._transport.connection import Connection
 
-OPENAPI = Path(__file__).parents[4] / "client/src/main/resources/io/querator/client/openapi.yaml"
+OPENAPI = Path(__file__).parents[4] / "protocol/src/main/resources/io/querator/client/openapi.yaml"
 API = yaml.load(OPENAPI.read_bytes(), getattr(yaml, "CSafeLoader", yaml.SafeLoader))
 TYPES = {
     "string": str,

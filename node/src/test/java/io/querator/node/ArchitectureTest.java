@@ -71,6 +71,15 @@ final class ArchitectureTest {
   private static final String DASHBOARD = "io.querator.dashboard..";
   private static final String NODE = "io.querator.node..";
 
+  private static final DescribedPredicate<JavaClass> IN_THE_JAVA_SDK =
+      DescribedPredicate.describe(
+          "are in sdk/java",
+          type ->
+              type.getSource().stream()
+                  .map(source -> source.getUri().toString())
+                  .anyMatch(
+                      uri -> uri.contains("/sdk/java/") || uri.contains("/querator-client-")));
+
   private static final DescribedPredicate<JavaClass> DO_NOT_COPY_ROWS =
       not(
           resideInAnyPackage(
@@ -211,6 +220,16 @@ final class ArchitectureTest {
           .should()
           .dependOnClassesThat()
           .resideInAnyPackage(STORAGE + "..", QUEUE, CLUSTER, SERVICE, CLI, API, NODE);
+
+  /// The SDK shares its packages with `protocol`, so its classes are known by their location.
+  /// `node` wires the connectors, whose types name it.
+  @ArchTest
+  static final ArchRule ONLY_THE_COMMAND_LINE_AND_THE_CONNECTORS_USE_THE_JAVA_SDK =
+      classes()
+          .that(IN_THE_JAVA_SDK)
+          .should()
+          .onlyHaveDependentClassesThat(
+              IN_THE_JAVA_SDK.or(resideInAnyPackage(CLI, CONNECTORS, "io.querator.webhook", NODE)));
 
   @ArchTest
   static final ArchRule ACCESS_KNOWS_NO_QUEUES_AND_NO_SERVER =

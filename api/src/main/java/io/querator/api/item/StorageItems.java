@@ -9,7 +9,7 @@ import io.querator.api.field.Timestamps;
 import io.querator.api.work.ItemFields;
 import io.querator.client.message.FoundItem;
 import io.querator.client.message.StorageItem;
-import io.querator.client.push.Webhook;
+import io.querator.client.push.PushHeaders;
 import io.querator.queue.InspectCommand.LeaseState;
 import io.querator.queue.budget.MemoryPool;
 import io.querator.queue.budget.Reservation;
@@ -61,7 +61,7 @@ public final class StorageItems {
             .setStatus(JobMessages.status(item))
             .addAllAllPartQueues(item.item().extra().chain().partQueues())
             .setAncestorTenant(item.item().extra().ancestorTenant())
-            .setPushUrl(whole.getHeadersOrDefault(Webhook.URL_HEADER, ""))
+            .setPushUrl(whole.getHeadersOrDefault(PushHeaders.URL, ""))
             .setPushStatus(pushed.lookingAt() ? Integer.parseInt(pushed.group(1)) : 0)
             .setPayloadBytes(item.item().content().payload().length)
             .setClientId(item.lease() == null ? "" : item.lease().client())

@@ -5,8 +5,8 @@ import static java.util.Objects.requireNonNullElse;
 import io.querator.api.Refusals;
 import io.querator.api.ReplyException;
 import io.querator.client.message.QueueProduceItem;
+import io.querator.client.push.PushHeaders;
 import io.querator.client.push.PushUrl;
-import io.querator.client.push.Webhook;
 import io.querator.client.push.WebhookSecret;
 import io.querator.storage.catalog.PushTarget;
 import io.querator.storage.catalog.QueueDefinition;
@@ -73,7 +73,7 @@ public final class PushRoutes {
   /// @throws io.querator.api.ReplyException if an item with this tenant and these headers cannot be
   ///   pushed
   public Destination destination(String tenant, Map<String, String> headers) {
-    String given = headers.get(Webhook.URL_HEADER);
+    String given = headers.get(PushHeaders.URL);
     if (url != null && given == null) {
       return new Destination(url, false, List.of(), Map.of());
     }
@@ -89,14 +89,14 @@ public final class PushRoutes {
       throw Refusals.invalid("tenant is invalid; a queue that pushes to prefixes needs one");
     }
     return new Destination(
-        named, !listed, labels(headers.get(Webhook.KEYS_HEADER)), httpHeaders(headers, named));
+        named, !listed, labels(headers.get(PushHeaders.KEYS)), httpHeaders(headers, named));
   }
 
   private static Map<String, String> httpHeaders(Map<String, String> ofItem, PushUrl url) {
     Map<String, String> headers = new HashMap<>();
     ofItem.forEach((name, value) -> {
-      if (name.startsWith(Webhook.HEADER_PREFIX)) {
-        headers.put(name.substring(Webhook.HEADER_PREFIX.length()), value);
+      if (name.startsWith(PushHeaders.PREFIX)) {
+        headers.put(name.substring(PushHeaders.PREFIX.length()), value);
       }
     });
     if (headers.keySet().stream().anyMatch(REROUTING.asMatchPredicate())) {

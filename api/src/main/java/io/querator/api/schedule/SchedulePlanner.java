@@ -9,8 +9,8 @@ import io.querator.client.message.PlannedChange;
 import io.querator.client.message.Schedule;
 import io.querator.client.message.SchedulesListRequest;
 import io.querator.client.message.SchedulesListResponse;
+import io.querator.client.push.PushHeaders;
 import io.querator.client.push.SecretHeaders;
-import io.querator.client.push.Webhook;
 import io.querator.queue.cron.CronRequest;
 import io.querator.storage.catalog.QueueRecord;
 import io.querator.storage.state.ScheduleDefinition;
@@ -68,12 +68,12 @@ final class SchedulePlanner implements Planner<Schedule> {
 
   /// A hidden `push-url` would not pass the check against the queue's push settings.
   private static Schedule withStoredUrl(Schedule request, @Nullable ScheduleDefinition old) {
-    if (old == null || !isHidden(request, Webhook.URL_HEADER)) {
+    if (old == null || !isHidden(request, PushHeaders.URL)) {
       return request;
     }
-    String url = message(old).getItem().getHeadersOrDefault(Webhook.URL_HEADER, Changes.HIDDEN);
+    String url = message(old).getItem().getHeadersOrDefault(PushHeaders.URL, Changes.HIDDEN);
     Schedule.Builder complete = request.toBuilder();
-    complete.getItemBuilder().putHeaders(Webhook.URL_HEADER, url);
+    complete.getItemBuilder().putHeaders(PushHeaders.URL, url);
     return complete.build();
   }
 

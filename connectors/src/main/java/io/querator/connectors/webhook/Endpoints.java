@@ -6,7 +6,7 @@ import static java.util.Objects.requireNonNullElse;
 import io.querator.api.Texts;
 import io.querator.client.message.PushEndpoint;
 import io.querator.client.message.PushStatus;
-import io.querator.client.push.Webhook;
+import io.querator.client.push.PushHeaders;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;
@@ -104,7 +104,7 @@ final class Endpoints {
 
   /// Returns the endpoint for an item of a queue that pushes to prefixes.
   synchronized Endpoint of(String tenant, Map<String, String> headers) {
-    String url = headers.getOrDefault(Webhook.URL_HEADER, "");
+    String url = headers.getOrDefault(PushHeaders.URL, "");
     Endpoint own = new Endpoint(tenant, url.hashCode());
     Tenant known = tenants.get(tenant);
     return known == null || known.failing < URLS_MAX || failing.containsKey(own)

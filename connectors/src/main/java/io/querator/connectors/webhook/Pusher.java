@@ -12,9 +12,8 @@ import io.querator.client.QueratorClient;
 import io.querator.client.http.Request;
 import io.querator.client.message.PushStatus;
 import io.querator.client.push.PushFormat;
+import io.querator.client.push.PushHeaders;
 import io.querator.client.push.PushUrl;
-import io.querator.client.push.Webhook;
-import io.querator.client.push.WebhookAnswer;
 import io.querator.client.work.Codec;
 import io.querator.client.work.GiveBack;
 import io.querator.client.work.Item;
@@ -26,6 +25,8 @@ import io.querator.queue.budget.MemoryPool;
 import io.querator.queue.budget.Reservation;
 import io.querator.storage.StorageException;
 import io.querator.storage.catalog.PushTarget;
+import io.querator.webhook.Webhook;
+import io.querator.webhook.WebhookAnswer;
 import java.net.URI;
 import java.time.Duration;
 import java.time.Instant;
@@ -183,7 +184,7 @@ final class Pusher implements PushTask.Consumer {
     try {
       return routes.destination(item.tenant(), item.headers());
     } catch (ReplyException e) {
-      boolean isCopy = !item.parent().isEmpty() && !item.headers().containsKey(Webhook.URL_HEADER);
+      boolean isCopy = !item.parent().isEmpty() && !item.headers().containsKey(PushHeaders.URL);
       throw new Reject(
           isCopy
               ? e.text()
@@ -250,7 +251,7 @@ final class Pusher implements PushTask.Consumer {
   }
 
   private RuntimeException verdict(Item<?> item, WebhookAnswer answer, @Nullable Duration delay) {
-    if (answer.status() == GONE && !item.headers().containsKey(Webhook.URL_HEADER)) {
+    if (answer.status() == GONE && !item.headers().containsKey(PushHeaders.URL)) {
       return pause() ? new GiveBack() : new RetryLater(answer.error());
     }
     if (answer.status() == GONE || answer.meaning() == WebhookAnswer.Meaning.REJECTED) {

@@ -11,7 +11,7 @@ import io.querator.client.http.HttpSender;
 import io.querator.client.http.Request;
 import io.querator.client.http.Resolver;
 import io.querator.client.http.Response;
-import io.querator.client.push.WebhookAnswer;
+import io.querator.webhook.WebhookAnswer;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.time.Duration;

@@ -1,6 +1,6 @@
 package io.querator.node.page;
 
-import io.querator.client.QueratorClient;
+import io.querator.client.Call;
 import io.querator.node.http.Page;
 import java.io.IOException;
 import java.io.InputStream;
@@ -22,7 +22,7 @@ public final class OpenApi {
   }
 
   private static byte[] read() {
-    try (InputStream in = QueratorClient.class.getResourceAsStream("openapi.yaml")) {
+    try (InputStream in = Call.class.getResourceAsStream("openapi.yaml")) {
       if (in == null) {
         throw new IllegalStateException("openapi.yaml is not among the classes");
       }

@@ -30,7 +30,7 @@ import org.snakeyaml.engine.v2.api.LoadSettings;
 class ApiPagesTest {
   /// The copy on the class path is stale if this build has just regenerated the file.
   private static final Path OPEN_API =
-      Path.of("../client/src/main/resources/io/querator/client/openapi.yaml");
+      Path.of("../protocol/src/main/resources/io/querator/client/openapi.yaml");
 
   private final JsonNode api;
 

@@ -5,8 +5,8 @@ import io.micrometer.observation.ObservationRegistry;
 import io.micrometer.observation.transport.ReceiverContext;
 import io.micrometer.observation.transport.SenderContext;
 import io.querator.client.task.ObjectTask;
-import io.querator.client.work.Credentials;
 import io.querator.client.work.Item;
+import io.querator.client.work.MaskedErrors;
 import io.querator.client.work.Middleware;
 import io.querator.client.work.NewItem;
 import java.util.HashMap;
@@ -86,7 +86,7 @@ final class Observations implements Middleware {
     try (Observation.Scope _ = observation.openScope()) {
       next.proceed();
     } catch (Exception | Error e) {
-      observation.error(Credentials.mask(e));
+      observation.error(MaskedErrors.mask(e));
       throw e;
     } finally {
       observation.stop();

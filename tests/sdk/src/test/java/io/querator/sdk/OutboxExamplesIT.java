@@ -67,8 +67,12 @@ final class OutboxExamplesIT {
       rename="/<artifactId>querator/{n;s/<version>$current</<version>$version</;}"
       sed "$rename" "$ROOT/pom.xml" >"$repository/querator/$version/querator-$version.pom"
       client=$repository/querator-client/$version/querator-client-$version
-      sed "$rename" "$ROOT/client/pom.xml" >"$client.pom"
-      cp "$ROOT/node/target/lib/querator-client-$current.jar" "$client.jar"
+      sed "$rename" "$ROOT/sdk/java/pom.xml" >"$client.pom"
+      mkdir classes
+      for module in protocol client; do
+        "$JAVA_HOME/bin/jar" -xf "$ROOT/node/target/lib/querator-$module-$current.jar" -C classes
+      done
+      "$JAVA_HOME/bin/jar" -cf "$client.jar" -C classes .
       sed -i.old "$rename" examples/outbox/spring-jpa/pom.xml
       PATH=$JAVA_HOME/bin:$PATH
       """;

@@ -19,7 +19,8 @@ enum Sdk {
   /// What a user of the Java client has on the class path.
   private static final Pattern OF_THE_CLIENT =
       Pattern.compile(
-          "tests/sdk/target|client/target|querator-client|protobuf-java|/jackson-[^/]*$|opentelemetry");
+          "/(tests/sdk|sdk/java|protocol)/target/|querator-(client|protocol)|protobuf-java"
+              + "|/(jackson-|httpc|commons-io-|slf4j-api-)[^/]*$|opentelemetry");
 
   static List<Sdk> inOneProcess() {
     return Stream.of(values()).filter(sdk -> !sdk.hasProcesses()).toList();

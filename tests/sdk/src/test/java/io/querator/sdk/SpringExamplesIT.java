@@ -80,7 +80,7 @@ final class SpringExamplesIT {
         cd ../..
         mkdir "$COPY/checkout"
         tar cf - .mvn pom.xml */pom.xml tests/*/pom.xml deploy/*/pom.xml sdk/*/pom.xml deploy/packaging/maven-repository \
-          client/src/main sdk/spring-boot/src/main | tar xf - -C "$COPY/checkout"
+          protocol/src/main sdk/java/src/main sdk/spring-boot/src/main | tar xf - -C "$COPY/checkout"
         cd "$COPY"
         find checkout -name pom.xml -exec sed -i.old "/<artifactId>querator/{n;s/<version>[0-9][^<]*/<version>$VERSION/;}" {} +
         MAVEN_OPTS=-Dmaven.javadoc.skip=true checkout/deploy/packaging/maven-repository "$COPY/maven"

@@ -42,12 +42,14 @@ final class CommandsJarIT {
     assertThat(java.waitFor()).isZero();
   }
 
-  /// What the modules `cli` and `client` refer to in vain, as jdeps tells it.
+  /// What the modules of the commands refer to in vain, as jdeps tells it.
   private static String missingClasses(Path program) throws IOException {
     List<String> libraries = libraries(program);
     List<String> own =
-        libraries.stream().filter(jar -> jar.matches(".*/querator-(cli|client)-[^/]*")).toList();
-    assertThat(own).hasSize(2);
+        libraries.stream()
+            .filter(jar -> jar.matches(".*/querator-(cli|client|protocol|webhook)-[^/]*"))
+            .toList();
+    assertThat(own).hasSize(4);
     Stream<String> options =
         Stream.of(
             "--missing-deps",

@@ -23,12 +23,12 @@ final class ReleasedProgram {
 
   static void runWithNode(Release release, Class<?> main, String... arguments)
       throws IOException, InterruptedException {
-    run(release.jar(), main, arguments);
+    assertThat(release.jar()).exists();
+    run(release.jar().toString(), main, arguments);
   }
 
-  private static void run(Path jar, Class<?> main, String... arguments)
+  private static void run(String classPath, Class<?> main, String... arguments)
       throws IOException, InterruptedException {
-    assertThat(jar).exists();
     List<String> command =
         new ArrayList<>(
             List.of(
@@ -39,7 +39,7 @@ final class ReleasedProgram {
                 "--add-opens=java.base/java.util=ALL-UNNAMED",
                 "--add-opens=java.base/java.util.concurrent.atomic=ALL-UNNAMED",
                 "-cp",
-                jar + File.pathSeparator + System.getProperty("java.class.path"),
+                classPath + File.pathSeparator + System.getProperty("java.class.path"),
                 main.getName()));
     command.addAll(List.of(arguments));
     Path log = TestDirectories.create("released").resolve("log");
