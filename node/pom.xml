@@ -249,7 +249,7 @@
             <configuration>
               <includeScope>runtime</includeScope>
               <includeArtifactIds>querator-cli,querator-client,querator-protocol,querator-storage,querator-webhook,
-                picocli,fastcsv,snakeyaml-engine,protobuf-java,HdrHistogram,jspecify,commons-io,httpclient5,httpcore5,httpcore5-h2,
+                picocli,fastcsv,snakeyaml-engine,protobuf-java,HdrHistogram,jspecify,commons-io,httpcore5,
                 jackson-annotations,jackson-core,jackson-databind,opentelemetry-api,opentelemetry-common,opentelemetry-context,
                 slf4j-api,slf4j-jdk-platform-logging,jul-to-slf4j,logback-classic,logback-core</includeArtifactIds>
               <prefix>lib</prefix>

@@ -175,7 +175,7 @@ class Release:
 
     def client_class_path(self, jar: Path) -> str:
         """The Java client of a node, with its HTTP client and the Protobuf runtime that it was generated for."""
-        names = "(?:querator-client|querator-protocol|protobuf-java|httpc|commons-io|slf4j-api)"
+        names = "(?:querator-client|querator-protocol|protobuf-java|httpcore5|commons-io)"
         return libraries(jar, names) + os.pathsep + self.dependencies("sdk/java")
 
     def starter_class_path(self, jar: Path) -> str:

@@ -21,7 +21,6 @@ import io.querator.client.http.Response;
 import java.io.IOException;
 import java.net.ConnectException;
 import java.net.URI;
-import java.net.http.HttpConnectTimeoutException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.HashMap;
@@ -137,8 +136,7 @@ public final class Connection {
         try {
           return read.apply(request, sender.send(request, new Exchange(timeout)));
         } catch (IOException | TimeoutException e) {
-          if (!nodes.hasNext()
-              || !(e instanceof ConnectException || e instanceof HttpConnectTimeoutException)) {
+          if (!nodes.hasNext() || !(e instanceof ConnectException)) {
             throw noAnswer(e);
           }
         }

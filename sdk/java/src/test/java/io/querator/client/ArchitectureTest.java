@@ -14,7 +14,7 @@ import com.tngtech.archunit.lang.ArchRule;
 @ArchTag("slow")
 class ArchitectureTest {
   @ArchTest
-  static final ArchRule USES_THE_JDK_AND_PROTOBUF_ALONE =
+  static final ArchRule USES_THE_JDK_PROTOBUF_AND_HTTPCORE_ALONE =
       classes()
           .that()
           .resideInAnyPackage(
@@ -27,6 +27,7 @@ class ArchitectureTest {
               "io.querator.client.message",
               "io.querator.client.release",
               "com.google.protobuf..",
+              "org.apache.hc.core5..",
               "org.jspecify.annotations..",
               "java..",
               "javax.crypto..",

@@ -20,7 +20,7 @@ enum Sdk {
   private static final Pattern OF_THE_CLIENT =
       Pattern.compile(
           "/(tests/sdk|sdk/java|protocol)/target/|querator-(client|protocol)|protobuf-java"
-              + "|/(jackson-|httpc|commons-io-|slf4j-api-)[^/]*$|opentelemetry");
+              + "|/(jackson-|httpcore5-\\d|commons-io-)[^/]*$|opentelemetry");
 
   static List<Sdk> inOneProcess() {
     return Stream.of(values()).filter(sdk -> !sdk.hasProcesses()).toList();

@@ -10,10 +10,12 @@ import java.nio.channels.SocketChannel;
 import java.security.NoSuchAlgorithmException;
 import java.time.Duration;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.CancellationException;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.FutureTask;
 import java.util.concurrent.TimeoutException;
+import java.util.function.Function;
 import javax.net.ssl.SSLContext;
 import javax.net.ssl.SSLException;
 import javax.net.ssl.SSLParameters;
@@ -26,12 +28,18 @@ import org.jspecify.annotations.Nullable;
 ///
 /// @param timeout for each address, and for each step of the TLS handshake
 /// @param tls null for the default of the JVM
-/// @param proxy null for direct connections
+/// @param proxies returns the proxy for a server, or empty for a direct connection
+/// @param headBytesMax see [BoundedSocket]
 record Connector(
-    Duration timeout, @Nullable SSLContext tls, Resolver resolver, @Nullable HttpProxy proxy) {
+    Duration timeout,
+    @Nullable SSLContext tls,
+    Resolver resolver,
+    Function<Origin, Optional<HttpProxy>> proxies,
+    int headBytesMax) {
   /// @throws ConnectException if no address accepts a connection
   Connection open(Origin origin, Exchange exchange)
       throws IOException, InterruptedException, TimeoutException {
+    HttpProxy proxy = proxies.apply(origin).orElse(null);
     SocketChannel channel =
         proxy == null
             ? connect(origin, resolver, exchange)
@@ -39,10 +47,9 @@ record Connector(
     boolean opened = false;
     try {
       channel.socket().setTcpNoDelay(true);
+      HttpProxy forwarder = proxy != null && proxy.forwardsTo(origin) ? proxy : null;
       Connection connection =
-          origin.secure()
-              ? handshake(origin, channel)
-              : new Connection(channel, channel.socket(), null);
+          origin.secure() ? handshake(origin, channel) : plain(channel, forwarder);
       opened = true;
       return connection;
     } finally {
@@ -71,7 +78,7 @@ record Connector(
         channel = connect(via.origin(), Resolver.SYSTEM, exchange);
         if (!via.forwardsTo(origin)) {
           channel.socket().setSoTimeout(timeoutMillis());
-          via.tunnel(channel.socket(), host, origin.port());
+          via.tunnel(plain(channel, null), host, origin.port());
           channel.socket().setSoTimeout(0);
         }
         return channel;
@@ -137,6 +144,12 @@ record Connector(
     return failure;
   }
 
+  private Connection plain(SocketChannel channel, @Nullable HttpProxy forwarder)
+      throws IOException {
+    return new Connection(
+        channel, new BoundedSocket(channel.socket(), headBytesMax), null, forwarder);
+  }
+
   private Connection handshake(Origin origin, SocketChannel channel) throws IOException {
     SSLContext context = context();
     Socket plain = channel.socket();
@@ -151,7 +164,7 @@ record Connector(
     plain.setSoTimeout(timeoutMillis());
     socket.startHandshake();
     plain.setSoTimeout(0);
-    return new Connection(channel, socket, sessions);
+    return new Connection(channel, new BoundedSocket(socket, headBytesMax), sessions, null);
   }
 
   private SSLContext context() throws SSLException {

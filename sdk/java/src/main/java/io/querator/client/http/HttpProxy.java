@@ -1,19 +1,25 @@
 package io.querator.client.http;
 
-import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static java.nio.charset.StandardCharsets.UTF_8;
+import static java.util.Objects.requireNonNull;
 
 import java.io.IOException;
 import java.net.ConnectException;
-import java.net.Socket;
+import java.net.InetSocketAddress;
+import java.net.Proxy;
+import java.net.ProxySelector;
 import java.net.URI;
 import java.net.URLDecoder;
 import java.util.Base64;
 import java.util.List;
+import java.util.Optional;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import org.apache.hc.core5.http.ClassicHttpRequest;
+import org.apache.hc.core5.http.ClassicHttpResponse;
+import org.apache.hc.core5.util.Timeout;
 
 /// A forward proxy that speaks HTTP. [#toString] hides its credentials.
 ///
@@ -48,6 +54,22 @@ public record HttpProxy(Origin origin, String authorization, boolean resolvesNam
     }
   }
 
+  /// Returns the HTTP proxy that the settings of the JVM name for a server.
+  static Optional<HttpProxy> ofJvm(Origin server) {
+    URI uri = URI.create(server.toString());
+    ProxySelector selector = ProxySelector.getDefault();
+    // A selector accepts no host name with an underscore.
+    List<Proxy> proxies =
+        selector == null || uri.getHost() == null ? List.of() : selector.select(uri);
+    if (!proxies.isEmpty()
+        && proxies.getFirst().type() == Proxy.Type.HTTP
+        && proxies.getFirst().address() instanceof InetSocketAddress address) {
+      Origin origin = new Origin(false, address.getHostString(), address.getPort());
+      return Optional.of(new HttpProxy(origin, "", true));
+    }
+    return Optional.empty();
+  }
+
   private static IllegalArgumentException invalid() {
     return new IllegalArgumentException(
         "must be http://HOST:PORT or http://USER:PASSWORD@HOST:PORT, with the password percent-encoded");
@@ -64,32 +86,39 @@ public record HttpProxy(Origin origin, String authorization, boolean resolvesNam
     return resolvesNames && !server.secure();
   }
 
-  /// The header with the credentials, after a line break, or an empty string.
-  String headerLine() {
-    return authorization.isEmpty() ? "" : "\r\nProxy-Authorization: " + authorization;
+  void authorize(ClassicHttpRequest request) {
+    if (!authorization.isEmpty()) {
+      request.addHeader("Proxy-Authorization", authorization);
+    }
   }
 
   /// Turns a connection to the proxy into a tunnel (RFC 9110 section 9.3.6).
   ///
   /// @throws ConnectException with the proxy's reason, which may quote the credentials
-  void tunnel(Socket socket, String host, int port) throws IOException {
+  void tunnel(Connection connection, String host, int port) throws IOException {
     String target = host + ":" + port;
-    String request = "CONNECT " + target + " HTTP/1.1\r\nHost: " + target + headerLine();
-    socket.getOutputStream().write((request + "\r\n\r\n").getBytes(ISO_8859_1));
-    ResponseReader reader = new ResponseReader(socket.getInputStream());
-    ResponseReader.Head head = reader.readHead();
-    if (head.status() / 100 != 2) {
-      socket.setSoTimeout(REASON_TIMEOUT_MILLIS);
-      String body = new String(reader.readBeginning(head, REASON_LENGTH_MAX), UTF_8);
-      throw new ConnectException(
-          "HTTP " + head.status() + " for CONNECT " + target + explain(head, body));
+    ClassicHttpRequest request = Connection.message("CONNECT", target, target);
+    authorize(request);
+    ClassicHttpResponse head = connection.send(request);
+    if (head.getCode() / 100 != 2) {
+      String reason = explain(head.getReasonPhrase(), refusal(connection, head));
+      throw new ConnectException("HTTP " + head.getCode() + " for CONNECT " + target + reason);
     }
   }
 
-  private static String explain(ResponseReader.Head head, String body) {
-    String phrase = head.statusLine().substring("HTTP/1.1 407".length());
-    Stream<String> headers =
-        REASON_HEADERS.stream().map(name -> head.headers().getOrDefault(name, ""));
+  /// Returns as much of a refusal as arrives before a failure or a timeout.
+  private static Response refusal(Connection connection, ClassicHttpResponse head) {
+    connection.setSocketTimeout(Timeout.ofMilliseconds(REASON_TIMEOUT_MILLIS));
+    try {
+      return connection.read(head, REASON_LENGTH_MAX);
+    } catch (IOException e) {
+      return requireNonNull(connection.unfinished());
+    }
+  }
+
+  private static String explain(String phrase, Response refusal) {
+    Stream<String> headers = REASON_HEADERS.stream().map(refusal::header);
+    String body = new String(refusal.body(), UTF_8);
     String reason =
         Stream.of(Stream.of(phrase), headers, Stream.of(body))
             .flatMap(texts -> texts)
@@ -99,8 +128,8 @@ public record HttpProxy(Origin origin, String authorization, boolean resolvesNam
             .collect(Collectors.joining(": "));
     // Some proxies also use 407 for a forbidden destination.
     boolean asksForLogin =
-        head.status() == 407
-            && (head.headers().containsKey("proxy-authenticate")
+        refusal.status() == 407
+            && (refusal.headers().containsKey("proxy-authenticate")
                 || reason.isEmpty()
                 || reason.equalsIgnoreCase("Proxy Authentication Required"));
     return (asksForLogin ? "; check its user name and password" : "")

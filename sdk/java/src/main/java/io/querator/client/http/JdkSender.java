@@ -11,21 +11,8 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 
-/// Sends requests through `java.net.http`. Thread-safe.
+/// Sends requests through the `java.net.http` client that an application has supplied. Thread-safe.
 record JdkSender(HttpClient http) {
-  /// Creates a client that uses the default proxy selector of the JVM. The caller must shut it
-  /// down.
-  static JdkSender proxied(Connector settings) {
-    HttpClient.Builder builder =
-        HttpClient.newBuilder()
-            .version(HttpClient.Version.HTTP_1_1)
-            .connectTimeout(settings.timeout());
-    if (settings.tls() != null) {
-      builder.sslContext(settings.tls());
-    }
-    return new JdkSender(builder.build());
-  }
-
   Response send(Request request, Exchange exchange)
       throws IOException, InterruptedException, TimeoutException {
     TrackedBody body = new TrackedBody(request.body() == null ? new byte[0] : request.body());

@@ -2,7 +2,7 @@
 /// line. It is public only so that they can share it, and it may change in any release.
 ///
 /// Read [HttpSender][io.querator.client.http.HttpSender] first. A request is written, and its
-/// response is read, on the caller's thread. May use only the JDK.
+/// response is read, on the caller's thread. May use only the JDK and Apache HttpCore.
 @NullMarked
 package io.querator.client.http;
 

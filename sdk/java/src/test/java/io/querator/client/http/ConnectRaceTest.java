@@ -14,6 +14,7 @@ import java.net.StandardSocketOptions;
 import java.time.Duration;
 import java.util.Collections;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CancellationException;
 import java.util.concurrent.CompletableFuture;
@@ -134,12 +135,14 @@ final class ConnectRaceTest {
 
   private Connection open(Duration timeout, Exchange within) throws Exception {
     Origin origin = new Origin(false, "127.0.0.1", lost.getLocalPort());
-    return new Connector(timeout, null, Resolver.SYSTEM, null).open(origin, within);
+    return new Connector(timeout, null, Resolver.SYSTEM, _ -> Optional.empty(), 1000)
+        .open(origin, within);
   }
 
   private Connection open(InetAddress... addresses) throws Exception {
     Origin origin = new Origin(false, "node.test", lost.getLocalPort());
-    return new Connector(LONG, null, _ -> List.of(addresses), null).open(origin, exchange);
+    return new Connector(LONG, null, _ -> List.of(addresses), _ -> Optional.empty(), 1000)
+        .open(origin, exchange);
   }
 
   private static void listen(ServerSocket listener, int port, int backlog) throws IOException {

@@ -142,6 +142,8 @@ final class HttpSenderTest {
         "HTTP/1.1 200 OK|Content-Length: 5||abc",
         "HTTP/1.1 200 OK|Content-Length: five||",
         "HTTP/1.1 200 OK|Transfer-Encoding: chunked||3|abc|",
+        "HTTP/1.1 000 None||",
+        "HTTP/1.1 200 OK|Content-Type: application/protobuf|",
         "HTTP/1.1 200 OK|Content-"
       })
   void failsOnABrokenResponse(String wire) throws Exception {
@@ -213,7 +215,7 @@ final class HttpSenderTest {
 
       proxied.close();
 
-      // The JDK itself would close the idle connection after 30 seconds.
+      // The pool itself would close the idle connection after 30 seconds.
       proxy.socket().setSoTimeout(20_000);
       assertThat(proxy.socket().getInputStream().read()).isEqualTo(-1);
     } finally {
