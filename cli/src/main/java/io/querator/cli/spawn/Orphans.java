@@ -1,6 +1,5 @@
 package io.querator.cli.spawn;
 
-import io.querator.cli.spawn.Libc.Function;
 import java.time.Duration;
 import java.util.List;
 import java.util.Set;
@@ -19,7 +18,6 @@ import java.util.concurrent.locks.ReentrantReadWriteLock;
 /// registered, and a lock keeps a sweep out between the start of a job and its registration.
 final class Orphans implements AutoCloseable {
   private static final Duration SWEEP_INTERVAL = Duration.ofMillis(500);
-  private static final int WNOHANG = 1;
 
   private final Set<Long> jobs = ConcurrentHashMap.newKeySet();
   private final ReadWriteLock starts = new ReentrantReadWriteLock();
@@ -66,11 +64,10 @@ final class Orphans implements AutoCloseable {
       return;
     }
     starts.writeLock().lock();
-    try (Libc libc = new Libc()) {
+    try {
       for (long child : children) {
         if (!jobs.contains(child)) {
-          // It does nothing for a process that still runs, or that is already gone.
-          libc.call(Function.WAITPID, child, 0, WNOHANG);
+          Libc.reap(child);
         }
       }
     } finally {

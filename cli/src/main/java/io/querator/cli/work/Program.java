@@ -55,7 +55,7 @@ final class Program implements Job {
   private final StdoutOptions stdout;
   private final Output output;
   private final Future<Void> stopped;
-  private final Spawner spawner = Spawner.open();
+  private final Spawner spawner = new Spawner();
 
   /// @param connection the variables with which `querator checkpoint` reaches the worker's nodes
   /// @throws UsageException if there is no such program
@@ -195,7 +195,7 @@ final class Program implements Job {
   }
 
   private Verdict failure(int status, String stderr) throws InterruptedException {
-    if (!output.isJson() && spawner.isStdoutClosed()) {
+    if (!output.isJson() && Spawner.isStdoutClosed()) {
       // as after `| head`: every further program would fail, too
       return new Verdict.Broken(ExitStatus.PIPE_CLOSED, "nobody reads stdout any more");
     }

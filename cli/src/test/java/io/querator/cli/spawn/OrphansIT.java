@@ -11,7 +11,7 @@ import java.util.Map;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
-/// Runs the spawners as process 1 of a new PID namespace, as in a container.
+/// Runs a spawner as process 1 of a new PID namespace, as in a container.
 final class OrphansIT {
   private static final String UNSHARE = "unshare --map-root-user --pid --fork --mount-proc";
 
@@ -47,10 +47,7 @@ final class OrphansIT {
 
   static void main() throws Exception {
     assertThat(ProcessHandle.current().pid()).isOne();
-    try (Spawner spawner = Spawner.open()) {
-      leaveOrphans(spawner);
-    }
-    try (Spawner spawner = new JavaSpawner()) {
+    try (Spawner spawner = new Spawner()) {
       leaveOrphans(spawner);
     }
   }

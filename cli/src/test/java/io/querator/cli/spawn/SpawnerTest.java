@@ -4,7 +4,6 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
-import static org.junit.jupiter.api.Assumptions.abort;
 
 import com.sun.management.UnixOperatingSystemMXBean;
 import java.io.ByteArrayOutputStream;
@@ -26,26 +25,16 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.condition.EnabledOnOs;
 import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
-import org.junit.jupiter.params.ParameterizedClass;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/// Both spawners do the same, with real programs.
-@ParameterizedClass
-@ValueSource(strings = {"java", "linux"})
+/// Runs real programs.
 @Timeout(60)
 @Tag("slow")
 final class SpawnerTest {
-  @AutoClose private final Spawner spawner;
+  @AutoClose private final Spawner spawner = new Spawner();
   private final ByteArrayOutputStream out = new ByteArrayOutputStream();
   private final ByteArrayOutputStream err = new ByteArrayOutputStream();
-
-  SpawnerTest(String kind) {
-    spawner =
-        kind.equals("java")
-            ? new JavaSpawner()
-            : LinuxSpawner.ifSupported().orElseGet(() -> abort("needs Linux 5.3 and glibc 2.34"));
-  }
 
   private int run(byte[] stdin, String... command) throws IOException, InterruptedException {
     return spawner.run(

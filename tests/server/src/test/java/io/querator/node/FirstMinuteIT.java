@@ -3,7 +3,6 @@ package io.querator.node;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
-import io.querator.cli.spawn.Spawner;
 import io.querator.storage.TestPorts;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -99,11 +98,6 @@ final class FirstMinuteIT {
 
   @Test
   void aReaderThatHasEnoughCostsNoAttempt() throws IOException, InterruptedException {
-    try (Spawner spawner = Spawner.open()) {
-      assumeTrue(
-          spawner.getClass().getSimpleName().startsWith("Linux"), "needs Linux 5.3 and glibc 2.34");
-    }
-
     String printed =
         type(
             """
@@ -111,10 +105,12 @@ final class FirstMinuteIT {
             ./querator produce piped a b
             ./querator work piped -- yes | head -n 1
             echo "${PIPESTATUS[0]}"
+            ./querator work piped -- sh -c 'trap "" PIPE; while echo n; do :; done; exit 1' | head -n 1
+            echo "${PIPESTATUS[0]}"
             ./querator items piped | cut -f 2,3
             """);
 
-    assertThat(printed).isEqualTo("y\n141\nwaiting\t0\nwaiting\t0\n");
+    assertThat(printed).isEqualTo("y\n141\nn\n141\nwaiting\t0\nwaiting\t0\n");
   }
 
   @Test
