@@ -5,14 +5,28 @@ import com.fasterxml.jackson.core.JsonParser;
 import com.fasterxml.jackson.core.JsonToken;
 import com.google.protobuf.ByteString;
 import java.io.IOException;
+import java.math.BigDecimal;
+import java.nio.CharBuffer;
+import java.time.DateTimeException;
+import java.time.Instant;
+import java.util.Base64;
 import java.util.HashSet;
 import java.util.Locale;
 import java.util.Set;
+import java.util.regex.Pattern;
 
 /// Rewrites one JSON document into protobuf's wire format.
 final class JsonToWire {
+  static final int NUMBER_LENGTH_MAX = 128;
+
   private static final int MAP_KEY_TAG = 1 << 3 | 2;
   private static final int MAP_VALUE_TAG = 2 << 3 | 2;
+  private static final int SECONDS_TAG = 1 << 3;
+  private static final int NANOS_TAG = 2 << 3;
+
+  /// A JSON number. [BigDecimal] alone would also accept `+1`, `01` and `.5`.
+  private static final Pattern NUMBER =
+      Pattern.compile("-?(0|[1-9]\\d*)(\\.\\d+)?([eE][-+]?\\d+)?");
 
   private final JsonParser json;
   private final ByteString source;
@@ -146,22 +160,11 @@ final class JsonToWire {
         }
         out.bytes(text);
       }
-      case BYTES -> {
-        expect(JsonToken.VALUE_STRING, token, field);
-        if (!out.base64(json.getTextCharacters(), json.getTextOffset(), json.getTextLength())) {
-          throw invalid(field);
-        }
-      }
+      case BYTES -> base64(field, token);
       case INT32 -> out.varint(int32(field, token));
       case DOUBLE -> out.fixed64(Double.doubleToRawLongBits(number(field, token)));
       case BOOL -> out.varint(bool(field, token));
-      case TIMESTAMP -> {
-        expect(JsonToken.VALUE_STRING, token, field);
-        if (!TimestampText.parse(
-            json.getTextCharacters(), json.getTextOffset(), json.getTextLength(), out)) {
-          throw invalid(field);
-        }
-      }
+      case TIMESTAMP -> timestamp(field, token);
       case MESSAGE -> {
         int start = out.beginLength();
         if (!isEmptyList(token)) {
@@ -180,16 +183,58 @@ final class JsonToWire {
     }
   }
 
+  /// Accepts either alphabet, with or without padding. Line breaks are ignored, because Ruby and
+  /// the `base64` command write them by default.
+  private void base64(FieldTable field, JsonToken token) throws IOException {
+    expect(JsonToken.VALUE_STRING, token, field);
+    String text = json.getText();
+    if (text.indexOf('\n') >= 0 || text.indexOf('\r') >= 0) {
+      text = text.replace("\n", "").replace("\r", "");
+    }
+    boolean isUrlSafe = text.indexOf('-') >= 0 || text.indexOf('_') >= 0;
+    try {
+      byte[] bytes = (isUrlSafe ? Base64.getUrlDecoder() : Base64.getDecoder()).decode(text);
+      out.varint(bytes.length);
+      out.bytes(bytes, 0, bytes.length);
+    } catch (IllegalArgumentException _) {
+      throw invalid(field);
+    }
+  }
+
+  private void timestamp(FieldTable field, JsonToken token) throws IOException {
+    expect(JsonToken.VALUE_STRING, token, field);
+    try {
+      Instant time =
+          TimestampText.parse(
+              CharBuffer.wrap(
+                  json.getTextCharacters(), json.getTextOffset(), json.getTextLength()));
+      int start = out.beginLength();
+      out.varint(SECONDS_TAG);
+      out.varint(time.getEpochSecond());
+      out.varint(NANOS_TAG);
+      out.varint(time.getNano());
+      out.endLength(start);
+    } catch (DateTimeException _) {
+      throw invalid(field);
+    }
+  }
+
+  /// Accepts a whole number in any notation, such as `1.0` or `1e2`, with or without quotes.
   private int int32(FieldTable field, JsonToken token) throws IOException {
     if (!token.isNumeric()) {
       expect(JsonToken.VALUE_STRING, token, field);
     }
-    long value =
-        IntegerText.parse(json.getTextCharacters(), json.getTextOffset(), json.getTextLength());
-    if (value != (int) value) {
+    if (json.getTextLength() > NUMBER_LENGTH_MAX
+        || (!token.isNumeric() && !NUMBER.matcher(json.getText()).matches())) {
       throw invalid(field);
     }
-    return (int) value;
+    try {
+      // intValueExact checks the exponent before it computes any power of ten.
+      return new BigDecimal(json.getTextCharacters(), json.getTextOffset(), json.getTextLength())
+          .intValueExact();
+    } catch (ArithmeticException | NumberFormatException _) {
+      throw invalid(field);
+    }
   }
 
   private double number(FieldTable field, JsonToken token) throws IOException {

@@ -34,7 +34,6 @@ public final class MessageCodec<M extends Message> {
   private static final int DEPTH_MAX = 32;
 
   private static final int MARK_BYTES = 3;
-  private static final int NUMBER_LENGTH_MAX = 128;
   private static final int NAME_LENGTH_MAX = 512;
   private static final Pattern ADVICE =
       Pattern.compile(" \\((start marker|for |consider |not recognized ).*|: enable `.*");
@@ -52,7 +51,7 @@ public final class MessageCodec<M extends Message> {
           .streamReadConstraints(
               StreamReadConstraints.builder()
                   .maxNestingDepth(DEPTH_MAX)
-                  .maxNumberLength(NUMBER_LENGTH_MAX)
+                  .maxNumberLength(JsonToWire.NUMBER_LENGTH_MAX)
                   .maxNameLength(NAME_LENGTH_MAX)
                   .maxStringLength(Integer.MAX_VALUE)
                   .build())

@@ -18,7 +18,6 @@ final class WireToJson {
 
   private final WireReader in;
   private final JsonGenerator json;
-  private final byte[] time = new byte[TimestampText.LENGTH_MAX];
   private char[] digits = NO_CHARS;
 
   WireToJson(WireReader in, JsonGenerator json) {
@@ -145,7 +144,7 @@ final class WireToJson {
         nanos = (int) value;
       }
     }
-    json.writeRawUTF8String(time, 0, TimestampText.format(seconds, nanos, time));
+    json.writeString(TimestampText.format(seconds, nanos));
   }
 
   /// An entry of a map is a message of two strings, its key and its value, in this order.

@@ -118,21 +118,6 @@ final class WireWriter {
     return bytes;
   }
 
-  /// Writes the length of what `text` says in base64, then that.
-  ///
-  /// @return false, with nothing of use written, if it is not base64
-  boolean base64(char[] text, int offset, int length) {
-    int start = beginLength();
-    reserve(Base64Text.decodedBytesMax(length));
-    int decoded = Base64Text.decode(text, offset, length, buffer, start);
-    if (decoded < 0) {
-      return false;
-    }
-    position = start + decoded;
-    endLength(start);
-    return true;
-  }
-
   static int varintBytes(long value) {
     return (Long.SIZE + 6 - Long.numberOfLeadingZeros(value | 1)) / 7;
   }
