@@ -25,7 +25,7 @@ LABEL org.opencontainers.image.title=Querator org.opencontainers.image.licenses=
 # Any user id may run it: libnss-unknown gives it a name, which the embedded PostgreSQL asks for.
 RUN useradd --uid 10001 --home-dir /var/lib/querator querator \
   && apt-get update \
-  && apt-get install -y --no-install-recommends ca-certificates curl libnss-unknown openssl tzdata \
+  && apt-get install -y --no-install-recommends ca-certificates curl libnss-unknown openssl \
   && rm -rf /var/lib/apt/lists/* /var/cache/apt/* \
   && install -d -m 1777 -o querator -g querator /var/lib/querator
 COPY --from=build /opt/querator /opt/querator

@@ -2,6 +2,7 @@ package io.querator.queue.cron;
 
 import io.querator.storage.Micros;
 import io.querator.storage.state.ScheduleDefinition;
+import java.time.ZoneId;
 import java.time.zone.ZoneRules;
 
 /// The due times of a schedule, in microseconds since 1970. Immutable.
@@ -15,7 +16,7 @@ public interface DueTimes {
   /// @throws IllegalArgumentException with a message for users, if the cron expression is invalid
   /// @throws java.time.DateTimeException if the time zone is unknown
   static DueTimes of(ScheduleDefinition.Timing timing) {
-    ZoneRules zone = TimeZones.INSTALLED.rules(timing.timeZone());
+    ZoneRules zone = ZoneId.of(timing.timeZone()).getRules();
     long every = Micros.of(timing.every());
     return every == 0
         ? new CronTimes(CronExpression.parse(timing.cron()), zone)

@@ -87,7 +87,7 @@ final class DueTimesTest {
   void neitherLosesNorDoublesATimeAtAChangeOfAnyZone() {
     long quarter = Micros.of(Duration.ofMinutes(15));
     for (String zone : ZoneId.getAvailableZoneIds()) {
-      ZoneRules rules = TimeZones.INSTALLED.rules(zone);
+      ZoneRules rules = ZoneId.of(zone).getRules();
       DueTimes quarters = cron("*/15 * * * *", zone);
       for (String from : List.of("2025-01-01T00:00:00Z", "2025-07-01T00:00:00Z")) {
         ZoneOffsetTransition change = rules.nextTransition(Instant.parse(from));
