@@ -664,7 +664,8 @@
                   <version>[3.10,)</version>
                 </requireMavenVersion>
                 <requireJavaVersion>
-                  <version>[${java.version},)</version>
+                  <!-- The same versions as in bin/find-jdk, which gives the reason. -->
+                  <version>[25.0.3,26),[26.0.1,)</version>
                 </requireJavaVersion>
               </rules>
             </configuration>

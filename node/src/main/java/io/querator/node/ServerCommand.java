@@ -95,7 +95,6 @@ final class ServerCommand {
     StandardStreams.install();
     Logging.apply(settings.log());
     SettingsLog.write(read, Main.shell().terminal());
-    JavaFault.warn();
     StopSignals signals = StopSignals.install(StandardStreams::flush);
     Node node;
     try {

@@ -287,11 +287,13 @@ final class LauncherIT {
   @Test
   void takesJavaHomeIfItIsNewEnough() throws Exception {
     Map<String, String> environment = environment();
-    environment.put("JAVA_HOME", jdk(temporary.resolve("my jdk"), "25").toString());
+    environment.put("JAVA_HOME", jdk(temporary.resolve("my jdk"), "25.0.3").toString());
     assertThat(finish(start(environment)).output()).contains("java of my jdk");
 
-    environment.put("JAVA_HOME", jdk(temporary.resolve("old"), "17.0.9").toString());
-    assertThat(finish(start(environment)).output()).contains("java of newest");
+    for (String old : List.of("17.0.9", "25", "25.0.2", "26")) {
+      environment.put("JAVA_HOME", jdk(temporary.resolve("old " + old), old).toString());
+      assertThat(finish(start(environment)).output()).contains("java of newest");
+    }
 
     environment.put("JAVA_HOME", temporary.resolve("absent").toString());
     assertThat(finish(start(environment)).output()).contains("java of newest");
@@ -307,7 +309,7 @@ final class LauncherIT {
 
   @Test
   void takesTheJavaOnThePathThroughLinksIfItIsNewEnough() throws Exception {
-    Path jdk = jdk(temporary.resolve("linked"), "26-ea");
+    Path jdk = jdk(temporary.resolve("linked"), "27-ea");
     Files.createSymbolicLink(temporary.resolve("alternative"), jdk.resolve("bin/java"));
     Files.delete(programs.resolve("java"));
     Files.createSymbolicLink(programs.resolve("java"), Path.of("../alternative"));
