@@ -7,7 +7,7 @@ import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.querator.benchmarks.sides.RawSide;
-import io.querator.cli.text.Table;
+import io.querator.cli.shell.Table;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;

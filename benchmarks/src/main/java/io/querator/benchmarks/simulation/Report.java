@@ -6,7 +6,7 @@ import io.querator.benchmarks.simulation.Costs.Message;
 import io.querator.benchmarks.simulation.Costs.Work;
 import io.querator.benchmarks.simulation.SimulatedCluster.Phase;
 import io.querator.cli.shell.Json;
-import io.querator.cli.text.Table;
+import io.querator.cli.shell.Table;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;

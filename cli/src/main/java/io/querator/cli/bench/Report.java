@@ -4,7 +4,7 @@ import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.querator.cli.bench.Figures.Latency;
-import io.querator.cli.text.Table;
+import io.querator.cli.shell.Table;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;

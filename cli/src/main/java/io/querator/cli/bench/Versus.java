@@ -1,6 +1,6 @@
 package io.querator.cli.bench;
 
-import io.querator.cli.text.Table;
+import io.querator.cli.shell.Table;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;

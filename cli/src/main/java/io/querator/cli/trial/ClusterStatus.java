@@ -4,9 +4,9 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.querator.cli.shell.Json;
+import io.querator.cli.shell.Table;
 import io.querator.cli.shell.TrialException;
 import io.querator.cli.text.NodeKey;
-import io.querator.cli.text.Table;
 import io.querator.client.http.Exchange;
 import io.querator.client.http.HttpSender;
 import io.querator.client.http.Request;
