@@ -1,7 +1,7 @@
 package io.querator.benchmarks.features;
 
 import io.querator.benchmarks.Storage;
-import io.querator.benchmarks.harness.MetricsPage;
+import io.querator.benchmarks.harness.Scrape;
 import io.querator.benchmarks.harness.Site;
 import io.querator.benchmarks.sides.QueratorSide;
 import io.querator.cli.process.ChildNode;
@@ -79,7 +79,7 @@ record Subject(
 
   /// Returns the totals since the start, without items and time.
   Usage usage() throws IOException {
-    long rows = MetricsPage.of(uri()).requireSum("queue_commit_rows_sum");
+    long rows = Scrape.sum(uri(), "queue_commit_rows_sum");
     return new Usage(0, 0, process.cpu().toNanos(), site.database().cpu().toNanos(), rows);
   }
 

@@ -3,7 +3,7 @@ package io.querator.benchmarks.queues;
 import static java.util.Objects.requireNonNull;
 
 import com.fasterxml.jackson.databind.ObjectMapper;
-import io.querator.benchmarks.harness.MetricsPage;
+import io.querator.benchmarks.harness.Scrape;
 import io.querator.benchmarks.harness.Site;
 import io.querator.benchmarks.sides.Programs;
 import io.querator.cli.process.ChildNode;
@@ -173,7 +173,7 @@ final class ThreeNodes implements AutoCloseable {
     long largest = 0;
     for (ChildNode node : running.values()) {
       Programs.output(jcmd.toString(), Long.toString(node.pid()), "GC.run");
-      largest = Math.max(largest, MetricsPage.of(node.uri()).requireSum(HEAP));
+      largest = Math.max(largest, Scrape.sum(node.uri(), HEAP));
     }
     return largest;
   }

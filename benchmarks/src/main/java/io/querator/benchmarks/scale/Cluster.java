@@ -1,10 +1,11 @@
 package io.querator.benchmarks.scale;
 
-import io.querator.benchmarks.harness.MetricsPage;
 import io.querator.benchmarks.harness.NodeGroup;
+import io.querator.benchmarks.harness.Scrape;
 import io.querator.cli.bench.Requests;
 import io.querator.cli.process.ChildNode;
 import io.querator.cli.process.CleanUp;
+import io.querator.cli.process.MetricsPage;
 import io.querator.client.QueratorClient;
 import io.querator.client.message.QueueInfo;
 import java.io.IOException;
@@ -69,7 +70,7 @@ record Cluster(NodeGroup group, Haproxy balancer) implements AutoCloseable {
     }
     long deadlineNanos = System.nanoTime() + PATIENCE.toNanos();
     for (URI node : nodes) {
-      while (!servesItsShare(MetricsPage.of(node))) {
+      while (!servesItsShare(Scrape.of(node))) {
         if (System.nanoTime() - deadlineNanos > 0) {
           throw new IOException(node + " does not serve " + PARTITIONS_PER_NODE + " partitions");
         }

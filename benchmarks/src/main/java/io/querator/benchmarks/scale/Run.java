@@ -1,12 +1,13 @@
 package io.querator.benchmarks.scale;
 
-import io.querator.benchmarks.harness.MetricsPage;
 import io.querator.benchmarks.harness.NodeGroup;
+import io.querator.benchmarks.harness.Scrape;
 import io.querator.benchmarks.scale.ScaleOptions.Workload;
 import io.querator.benchmarks.scale.ThroughputReport.Rate;
 import io.querator.benchmarks.scale.Usage.Counters;
 import io.querator.cli.bench.Options.Timing;
 import io.querator.cli.process.ChildNode;
+import io.querator.cli.process.MetricsPage;
 import io.querator.cli.process.ThreadSwitches;
 import java.io.IOException;
 import java.time.Duration;
@@ -50,7 +51,7 @@ final class Run implements AutoCloseable {
     Counters counters() throws IOException {
       List<MetricsPage> pages = new ArrayList<>();
       for (ChildNode node : cluster.nodes()) {
-        pages.add(MetricsPage.of(node.uri()));
+        pages.add(Scrape.of(node.uri()));
       }
       return Counters.of(pages, System.nanoTime());
     }

@@ -1,6 +1,6 @@
 package io.querator.benchmarks.scale;
 
-import io.querator.benchmarks.harness.MetricsPage;
+import io.querator.cli.process.MetricsPage;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;

@@ -3,12 +3,12 @@ package io.querator.benchmarks.scale;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.querator.benchmarks.harness.MetricsPage;
 import io.querator.benchmarks.quota.Quota;
 import io.querator.benchmarks.scale.ScaleOptions.Workload;
 import io.querator.benchmarks.scale.ScaleReport.Row;
 import io.querator.benchmarks.scale.ThroughputReport.Rate;
 import io.querator.benchmarks.scale.Usage.Counters;
+import io.querator.cli.process.MetricsPage;
 import io.querator.cli.shell.Arguments;
 import io.querator.cli.text.UsageException;
 import java.nio.file.Path;

@@ -9,6 +9,7 @@ import io.querator.chaos.network.HttpGet;
 import io.querator.chaos.process.NodeChild;
 import io.querator.chaos.process.Processes;
 import io.querator.cli.process.ChildNode;
+import io.querator.cli.process.MetricsPage;
 import io.querator.client.QueratorClient;
 import io.querator.client.QueratorException;
 import io.querator.client.ReplyCode;
@@ -628,9 +629,8 @@ public final class Cluster implements AutoCloseable {
   /// The value of a node's metric without labels, or empty if the node does not answer.
   public OptionalLong metric(String name, String metric) throws InterruptedException {
     return get(name, "/metrics").stream()
-        .flatMap(String::lines)
-        .filter(line -> line.startsWith(metric + " "))
-        .mapToLong(line -> (long) Double.parseDouble(line.substring(metric.length())))
+        .flatMapToDouble(page -> new MetricsPage(page).find(metric).stream())
+        .mapToLong(Math::round)
         .findFirst();
   }
 

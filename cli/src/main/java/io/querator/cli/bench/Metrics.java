@@ -2,6 +2,7 @@ package io.querator.cli.bench;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import io.querator.cli.process.MetricsPage;
 import io.querator.client.http.Exchange;
 import io.querator.client.http.HttpSender;
 import io.querator.client.http.Request;
@@ -57,19 +58,13 @@ final class Metrics implements AutoCloseable {
     private OptionalDouble sum(String name) {
       double sum = 0;
       for (String page : pages) {
-        List<String> lines = page.lines().filter(line -> isOf(name, line)).toList();
-        if (lines.isEmpty()) {
-          return OptionalDouble.empty();
+        OptionalDouble value = new MetricsPage(page).find(name);
+        if (value.isEmpty()) {
+          return value;
         }
-        for (String line : lines) {
-          sum += Double.parseDouble(line.substring(line.lastIndexOf(' ') + 1));
-        }
+        sum += value.getAsDouble();
       }
       return OptionalDouble.of(sum);
-    }
-
-    private static boolean isOf(String name, String line) {
-      return line.startsWith(name + " ") || line.startsWith(name + "{");
     }
   }
 

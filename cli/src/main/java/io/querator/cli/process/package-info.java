@@ -1,4 +1,4 @@
-/// Runs nodes as child processes.
+/// Runs nodes as child processes, and measures them.
 ///
 /// Start reading at [ChildNode]. Each node has a thread that reads its output.
 @NullMarked
