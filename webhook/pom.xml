@@ -20,9 +20,5 @@
       <groupId>io.querator</groupId>
       <artifactId>querator-client</artifactId>
     </dependency>
-    <dependency>
-      <groupId>commons-io</groupId>
-      <artifactId>commons-io</artifactId>
-    </dependency>
   </dependencies>
 </project>

@@ -1,6 +1,6 @@
 package io.querator.node;
 
-import io.querator.cli.yaml.FileText;
+import io.querator.client.text.TextReader;
 import io.querator.node.config.ClusterSettings;
 import io.querator.node.config.Secret;
 import io.querator.service.stats.Finding;
@@ -65,7 +65,7 @@ final class ClusterSecret {
   private static String read(String setting, Path file) {
     String text;
     try {
-      text = FileText.read(file).strip();
+      text = TextReader.read(file).strip();
     } catch (IOException e) {
       throw new StartException("cannot read " + setting + " " + file + ": " + e, e);
     }

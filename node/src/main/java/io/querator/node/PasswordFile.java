@@ -2,7 +2,7 @@ package io.querator.node;
 
 import static java.util.Objects.requireNonNull;
 
-import io.querator.cli.yaml.FileText;
+import io.querator.client.text.TextReader;
 import io.querator.storage.url.PasswordSource;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -38,7 +38,7 @@ final class PasswordFile implements PasswordSource {
   }
 
   private static String read(Path file) throws IOException {
-    return LINE_END.matcher(FileText.read(file)).replaceFirst("");
+    return LINE_END.matcher(TextReader.read(file)).replaceFirst("");
   }
 
   @Override

@@ -41,7 +41,6 @@ final class ClusterSecretTest {
         .isEqualTo(secret);
     assertThat(inFile(("\uFEFF" + SECRET + "\r\n").getBytes(StandardCharsets.UTF_16LE)))
         .isEqualTo(secret);
-    assertThat(inFile(SECRET.getBytes(StandardCharsets.UTF_16BE))).isEqualTo(secret);
   }
 
   @Test
@@ -52,5 +51,8 @@ final class ClusterSecretTest {
     assertThatExceptionOfType(StartException.class)
         .isThrownBy(() -> inFile(SECRET.getBytes(StandardCharsets.ISO_8859_1)))
         .withMessageContaining("save it in that encoding");
+    assertThatExceptionOfType(StartException.class)
+        .isThrownBy(() -> inFile(SECRET.getBytes(StandardCharsets.UTF_16BE)))
+        .withMessageEndingWith("secret: line 1 is not text in UTF-8: save it in that encoding");
   }
 }

@@ -1,7 +1,5 @@
 package io.querator.webhook;
 
-import static java.nio.charset.StandardCharsets.ISO_8859_1;
-import static java.nio.charset.StandardCharsets.UTF_16;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.querator.client.Limits;
@@ -12,6 +10,8 @@ import java.io.InputStream;
 import java.nio.ByteBuffer;
 import java.nio.CharBuffer;
 import java.nio.charset.Charset;
+import java.nio.charset.CharsetDecoder;
+import java.nio.charset.CodingErrorAction;
 import java.util.Arrays;
 import java.util.Locale;
 import java.util.regex.Matcher;
@@ -23,9 +23,6 @@ import java.util.zip.InflaterInputStream;
 /// did not ask for that.
 final class ResponseText {
   private static final Pattern CHARSET = Pattern.compile("(?i);\\s*charset=\"?([a-z0-9][\\w.:-]*)");
-
-  /// Browsers assume this for unlabelled text, and for the label ISO-8859-1.
-  private static final Charset WESTERN = Charset.forName("windows-1252");
 
   private ResponseText() {}
 
@@ -62,24 +59,19 @@ final class ResponseText {
     return Arrays.copyOf(text, length);
   }
 
+  /// Uses the declared charset, or UTF-8. Invalid bytes become U+FFFD, because the text only
+  /// describes the result of a delivery.
   private static String decode(byte[] bytes, String contentType, boolean isCut) {
-    int mark = bytes.length < 2 ? 0 : ByteBuffer.wrap(bytes).getChar();
-    if (mark == 0xFEFF || mark == 0xFFFE) {
-      return new String(bytes, UTF_16);
-    }
     Matcher label = CHARSET.matcher(contentType);
-    Charset declared =
-        label.find() && Charset.isSupported(label.group(1))
-            ? Charset.forName(label.group(1))
-            : WESTERN;
-    // Servers add the label ISO-8859-1 by default, even if the application writes UTF-8.
-    boolean isWestern = WESTERN.contains(declared) || declared.equals(ISO_8859_1);
-    if (isWestern || declared.equals(UTF_8)) {
-      CharBuffer text = CharBuffer.allocate(bytes.length);
-      if (!UTF_8.newDecoder().decode(ByteBuffer.wrap(bytes), text, !isCut).isError()) {
-        return text.flip().toString();
-      }
-    }
-    return new String(bytes, isWestern ? WESTERN : declared);
+    Charset charset = label.find() ? Charset.forName(label.group(1), UTF_8) : UTF_8;
+    CharsetDecoder decoder =
+        charset
+            .newDecoder()
+            .onMalformedInput(CodingErrorAction.REPLACE)
+            .onUnmappableCharacter(CodingErrorAction.REPLACE);
+    CharBuffer text = CharBuffer.allocate((int) (bytes.length * decoder.maxCharsPerByte()));
+    // Unless the input is complete, this leaves out a last character that was cut off.
+    decoder.decode(ByteBuffer.wrap(bytes), text, !isCut);
+    return text.flip().toString();
   }
 }

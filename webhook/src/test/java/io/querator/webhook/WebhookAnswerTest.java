@@ -62,18 +62,20 @@ class WebhookAnswerTest {
 
   @ParameterizedTest
   @CsvSource({
-    "ungültig, ISO-8859-1, ; charset=ISO-8859-1",
-    "ungültig, ISO-8859-1, ''",
-    "ungültig, UTF-8, ;charset=iso-8859-1",
-    "ungültig, UTF-8, ; charset=utf8mb4",
-    "ungültig, UTF-16, ''",
-    "ошибка, windows-1251, ; Charset=\"windows-1251\""
+    "ungültig, ISO-8859-1, ; charset=ISO-8859-1, ungültig",
+    "ungültig, ISO-8859-1, '', ung\uFFFDltig",
+    "ungültig, UTF-8, '', ungültig",
+    "ungültig, UTF-8, ;charset=iso-8859-1, ungÃ¼ltig",
+    "ungültig, UTF-8, ; charset=utf8mb4, ungültig",
+    "ungültig, UTF-16, ; charset=utf-16, ungültig",
+    "ungültig, UTF-16, '', \uFFFD\uFFFDung\uFFFDltig",
+    "ошибка, windows-1251, ; Charset=\"windows-1251\", ошибка"
   })
-  void decodesTheBody(String text, Charset charset, String label) {
+  void decodesTheBodyAsDeclared(String text, Charset charset, String label, String read) {
     assertThat(
             answer(422, Map.of("content-type", "text/plain" + label), text.getBytes(charset))
                 .error())
-        .isEqualTo("HTTP 422: " + text);
+        .isEqualTo("HTTP 422: " + read);
   }
 
   @Test

@@ -6,9 +6,9 @@ import static java.util.Objects.requireNonNull;
 import io.querator.cli.shell.CommandFailure;
 import io.querator.cli.shell.ExitStatus;
 import io.querator.cli.shell.Shell;
-import io.querator.cli.shell.TextReader;
+import io.querator.client.text.TextReader;
 import java.io.IOException;
-import java.io.Reader;
+import java.io.InputStream;
 import java.io.Writer;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -33,8 +33,8 @@ record SettingsFile(Path path) {
   Properties read() {
     Properties properties = new Properties();
     if (Files.exists(path)) {
-      try (Reader text = TextReader.of(Files.newInputStream(path), UTF_8, path.toString())) {
-        properties.load(text);
+      try (InputStream bytes = Files.newInputStream(path)) {
+        properties.load(new TextReader(bytes, UTF_8));
       } catch (IOException | IllegalArgumentException e) {
         throw new CommandFailure(ExitStatus.FAILED, "cannot read " + path + ": " + e);
       }

@@ -10,7 +10,7 @@ final class IntakeOptions {
   @Option(
       names = "--charset",
       paramLabel = "NAME",
-      description = "the character set of input that is not Unicode, such as windows-1252")
+      description = "the encoding of input that is not UTF-8, such as windows-1252")
   @Nullable Charset charset;
 
   @Option(

@@ -3,6 +3,8 @@ package io.querator.cli.shell;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.querator.cli.text.UsageException;
+import io.querator.client.text.NotTextException;
+import io.querator.client.text.TextReader;
 import java.io.BufferedReader;
 import java.io.FileInputStream;
 import java.io.IOException;
@@ -25,14 +27,28 @@ public record Input(Shell shell, Path file) {
     return file.equals(STDIN) ? shell.in() : new FileInputStream(file.toFile());
   }
 
-  /// @param charset the encoding to assume if the first bytes do not identify one
+  /// Opens the input of a command that has the option `--charset`.
+  ///
+  /// @param charset the encoding of input that has no byte order mark
   public Reader reader(Charset charset) throws IOException {
-    return TextReader.of(bytes(), charset, name());
+    return new InputReader(new TextReader(bytes(), charset), this::adviseCharset);
   }
 
-  /// Reads the whole input.
+  private String adviseCharset(NotTextException e) {
+    String problem =
+        e.isNul()
+            ? "text cannot contain the character NUL (0x00). For UTF-16 without a byte order mark, add --charset UTF-16LE or UTF-16BE. Otherwise remove it, decompress a compressed file, save a spreadsheet as CSV, or send a binary file as one item with produce --whole"
+            : "this is not text in "
+                + e.charset()
+                + "; save it as UTF-8, or give its encoding, such as --charset windows-1252. If the file is compressed, decompress it first";
+    return name() + ", line " + e.line() + ": " + problem;
+  }
+
+  /// Reads the whole input, which is in UTF-8 unless it has a byte order mark.
   public String text(int charsMax) throws IOException {
-    try (Reader reader = new BufferedReader(reader(UTF_8))) {
+    try (Reader reader =
+        new BufferedReader(
+            new InputReader(new TextReader(bytes(), UTF_8), e -> name() + ": " + e))) {
       StringBuilder text = new StringBuilder();
       for (int c = reader.read(); c >= 0; c = reader.read()) {
         if (text.append((char) c).length() > charsMax) {

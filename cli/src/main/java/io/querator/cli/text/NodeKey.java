@@ -1,6 +1,6 @@
 package io.querator.cli.text;
 
-import io.querator.cli.yaml.FileText;
+import io.querator.client.text.TextReader;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.URI;
@@ -46,9 +46,9 @@ public final class NodeKey {
       return Optional.empty();
     }
     try {
-      return Optional.of(FileText.read(file).strip());
+      return Optional.of(TextReader.read(file).strip());
     } catch (IOException e) {
-      throw new UncheckedIOException("cannot read " + file, e);
+      throw new UncheckedIOException("cannot read " + file + ": " + e, e);
     }
   }
 }

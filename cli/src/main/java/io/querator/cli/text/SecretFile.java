@@ -1,7 +1,8 @@
 package io.querator.cli.text;
 
-import io.querator.cli.yaml.FileText;
 import io.querator.client.push.WebhookSecret;
+import io.querator.client.text.NotTextException;
+import io.querator.client.text.TextReader;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
@@ -20,12 +21,12 @@ public final class SecretFile {
   /// @throws UsageException if the file cannot be read or has other content
   public static List<WebhookSecret> read(Path file) {
     try {
-      String[] words = FileText.read(file).strip().split("\\s+", -1);
+      String[] words = TextReader.read(file).strip().split("\\s+", -1);
       if (words.length > 2) {
         throw new UsageException("--secret-file is invalid: it must hold one or two secrets");
       }
       return Stream.of(words).map(WebhookSecret::parse).toList();
-    } catch (FileText.NotTextException e) {
+    } catch (NotTextException e) {
       throw new UsageException("--secret-file is invalid: " + file + " " + e.getMessage());
     } catch (IOException e) {
       throw new UsageException("--secret-file is invalid: cannot read " + file);

@@ -1,5 +1,7 @@
 package io.querator.cli.yaml;
 
+import io.querator.client.text.NotTextException;
+import io.querator.client.text.TextReader;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.file.AccessDeniedException;
@@ -61,8 +63,7 @@ public final class YamlText {
   }
 
   public YamlText(String text) {
-    // Concatenated files can have a byte-order mark at the start of any line.
-    this.text = text.replaceAll("(\r\n?|\n)\uFEFF?", "\n");
+    this.text = text.replaceAll("\r\n?", "\n");
     lines = this.text.lines().toList();
   }
 
@@ -73,13 +74,13 @@ public final class YamlText {
       if (bytes.length > mebibytesMax << 20) {
         throw new InvalidException(1, 1, "is larger than " + mebibytesMax + " MiB");
       }
-      return new YamlText(FileText.decode(bytes));
+      return new YamlText(TextReader.decode(bytes));
     } catch (NoSuchFileException e) {
       throw new InvalidException(1, 1, "there is no such file");
     } catch (AccessDeniedException e) {
       throw new InvalidException(1, 1, "cannot be read: permission denied");
-    } catch (FileText.NotTextException e) {
-      throw new InvalidException(e.line(), 1, e.getMessage());
+    } catch (NotTextException e) {
+      throw new InvalidException((int) e.line(), 1, e.getMessage());
     } catch (IOException e) {
       throw new InvalidException(1, 1, "cannot be read: " + e.getMessage());
     }

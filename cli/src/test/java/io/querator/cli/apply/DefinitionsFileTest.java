@@ -36,14 +36,17 @@ final class DefinitionsFileTest {
 
   @ParameterizedTest
   @ValueSource(strings = {"UTF-8", "UTF-16LE", "UTF-16BE"})
-  void readsEveryEncodingAndLineEnding(String charset) {
+  void readsUtf8AndMarkedUtf16WithEveryLineEnding(String charset) {
     for (String mark : List.of("", "\uFEFF")) {
       for (String end : List.of("\n", "\r\n", "\r")) {
         String text = mark + "queues:\n  a:\n    reference: Köln\n".replace("\n", end);
+        byte[] bytes = text.getBytes(Charset.forName(charset));
 
-        assertThat(
-                read(text.getBytes(Charset.forName(charset))).getFirst().getQueue().getReference())
-            .isEqualTo("Köln");
+        if (mark.isEmpty() && !charset.equals("UTF-8")) {
+          assertThatThrownBy(() -> read(bytes)).hasMessageContaining("is not text in UTF-8");
+        } else {
+          assertThat(read(bytes).getFirst().getQueue().getReference()).isEqualTo("Köln");
+        }
       }
     }
   }

@@ -12,6 +12,7 @@ import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.OutputStream;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -92,11 +93,19 @@ final class InputOptionsTest {
   }
 
   @ParameterizedTest
-  @CsvSource({"UTF-8, true", "UTF-16LE, true", "UTF-16BE, false"})
-  void readsATableInTheEncodingsOfExcel(String charset, boolean hasMark) throws IOException {
-    String text = (hasMark ? "\uFEFF" : "") + "name;due\r\nZoë;1,5\r\nBob;2,5\r\n";
+  @CsvSource({"UTF-8", "UTF-16LE", "UTF-16BE"})
+  void readsATableInTheEncodingsOfExcel(String charset) throws IOException {
+    String text = "\uFEFFname;due\r\nZoë;1,5\r\nBob;2,5\r\n";
 
     assertThat(payloads("PEOPLE.CSV", text.getBytes(charset))).isEqualTo(PEOPLE);
+  }
+
+  @Test
+  void guessesNoUtf16WithoutAMark() {
+    byte[] bytes = "name;due\r\nZoë;1,5\r\n".getBytes(StandardCharsets.UTF_16BE);
+
+    assertThatThrownBy(() -> payloads("PEOPLE.CSV", bytes))
+        .hasMessageContaining("--charset UTF-16");
   }
 
   @ParameterizedTest

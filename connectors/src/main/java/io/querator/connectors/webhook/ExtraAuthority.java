@@ -1,11 +1,9 @@
 package io.querator.connectors.webhook;
 
-import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static java.util.Objects.requireNonNull;
 
-import io.querator.client.TlsContent;
+import io.querator.client.TlsFiles;
 import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.GeneralSecurityException;
 import java.security.KeyStore;
@@ -28,10 +26,7 @@ public final class ExtraAuthority {
     KeyStore all = KeyStore.getInstance(KeyStore.getDefaultType());
     all.load(null, null);
     add(standard.getTrustManagers(), all);
-    add(
-        requireNonNull(
-            new TlsContent(Files.readString(pem, ISO_8859_1), null, null).trustManagers()),
-        all);
+    add(requireNonNull(new TlsFiles(pem, null, null).read().trustManagers()), all);
     TrustManagerFactory both =
         TrustManagerFactory.getInstance(TrustManagerFactory.getDefaultAlgorithm());
     both.init(all);

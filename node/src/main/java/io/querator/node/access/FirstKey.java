@@ -3,7 +3,7 @@ package io.querator.node.access;
 import io.querator.access.AccessData;
 import io.querator.access.AccessRecord.FirstStart;
 import io.querator.access.KeyText;
-import io.querator.cli.yaml.FileText;
+import io.querator.client.text.TextReader;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
@@ -78,7 +78,7 @@ public final class FirstKey {
   private void tidyUp(FirstStart first) {
     try {
       if (!first.node().equals(node) && Files.exists(file)) {
-        String text = FileText.read(file).strip();
+        String text = TextReader.read(file).strip();
         if (KeyText.isKey(text) && !isKnown(text)) {
           leaveTo(first);
         }
@@ -92,7 +92,7 @@ public final class FirstKey {
   }
 
   private String found() throws IOException {
-    String key = FileText.read(file).strip();
+    String key = TextReader.read(file).strip();
     if (!KeyText.isKey(key)) {
       throw new IOException(file + " holds no API key; remove it");
     }

@@ -4,7 +4,7 @@ import static java.util.Objects.requireNonNull;
 import static java.util.stream.Collectors.toMap;
 
 import io.querator.access.KeyText;
-import io.querator.cli.yaml.FileText;
+import io.querator.client.text.TextReader;
 import io.querator.node.config.AccessSettings;
 import io.querator.node.config.Secret;
 import java.io.IOException;
@@ -67,7 +67,7 @@ public final class SettingKeys implements KeyRules {
   }
 
   private static Set<String> read(Path file) throws IOException {
-    return hashes(FileText.read(file));
+    return hashes(TextReader.read(file));
   }
 
   private static Set<String> hashes(String keys) {

@@ -495,8 +495,11 @@ class SettingsReaderTest {
 
   @ParameterizedTest
   @CsvSource({
-    "UTF-8, '', '\n'", "UTF-8, \uFEFF, '\r\n'", "UTF-16LE, \uFEFF, '\r\n'",
-    "UTF-16BE, \uFEFF, '\n'", "UTF-16LE, '', '\r\n'", "UTF-16BE, '', '\n'",
+    "UTF-8, '', '\n'",
+    "UTF-8, \uFEFF, '\r\n'",
+    "UTF-16LE, \uFEFF, '\r\n'",
+    "UTF-16BE, \uFEFF, '\n'",
+    "UTF-32LE, \uFEFF, '\n'",
   })
   void readsAFileAsEditorsSaveIt(String charset, String mark, String newline) throws IOException {
     String text = mark + "---\nlog:\n  level: debug # für später\n\t\ndata: bücher\n...\n---\n";
@@ -507,6 +510,15 @@ class SettingsReaderTest {
 
     assertThat(settings.log().level()).isEqualTo(LogLevel.DEBUG);
     assertThat(settings.data()).isEqualTo(Path.of("bücher"));
+  }
+
+  @ParameterizedTest
+  @CsvSource({"UTF-16LE", "UTF-16BE"})
+  void refusesUtf16WithoutAByteOrderMark(Charset charset) throws IOException {
+    Path file = Files.writeString(directory.resolve("querator.yaml"), "data: a\n", charset);
+
+    assertThatThrownBy(() -> readFile(file, Map.of()))
+        .hasMessage(file + ":1:1: is not text in UTF-8: save it in that encoding");
   }
 
   @Test

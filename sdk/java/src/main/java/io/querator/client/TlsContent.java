@@ -178,9 +178,8 @@ public record TlsContent(
   ///
   /// @param type a regular expression for the label
   private static List<byte[]> blocks(String pem, String type) {
-    // PEM is ASCII, so a file that a Windows tool saved as UTF-16 differs only by its zero bytes.
     return Pattern.compile("-----BEGIN %1$s-----([^-]*)-----END %1$s-----".formatted(type))
-        .matcher(pem.replace("\0", ""))
+        .matcher(pem)
         .results()
         .map(block -> Base64.getMimeDecoder().decode(block.group(1)))
         .toList();

@@ -1,7 +1,8 @@
 package io.querator.client;
 
+import io.querator.client.text.NotTextException;
+import io.querator.client.text.TextReader;
 import java.io.IOException;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.GeneralSecurityException;
@@ -53,7 +54,9 @@ public record TlsFiles(@Nullable Path authority, @Nullable Path certificate, @Nu
 
   private static @Nullable String text(@Nullable Path file) throws IOException {
     try {
-      return file == null ? null : Files.readString(file, StandardCharsets.ISO_8859_1);
+      return file == null ? null : TextReader.decode(Files.readAllBytes(file));
+    } catch (NotTextException e) {
+      throw new IOException("cannot read " + file + ", which must be in PEM format: " + e, e);
     } catch (IOException e) {
       throw new IOException("cannot read " + file + ": " + e, e);
     }

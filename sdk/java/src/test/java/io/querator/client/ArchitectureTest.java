@@ -26,6 +26,7 @@ class ArchitectureTest {
               "io.querator.client.http",
               "io.querator.client.message",
               "io.querator.client.release",
+              "io.querator.client.text",
               "com.google.protobuf..",
               "org.apache.hc.core5..",
               "org.jspecify.annotations..",

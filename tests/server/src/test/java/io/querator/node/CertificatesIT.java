@@ -82,6 +82,11 @@ final class CertificatesIT {
     assertRefused(new TlsFiles(null, made.nodeKey(), made.nodeKey()), "no certificate in");
     assertRefused(new TlsFiles(empty, certificate, made.nodeKey()), "authority");
     assertRefused(new TlsFiles(null, certificate, none), "cannot read " + none);
+    Path unmarked =
+        Files.write(
+            certificate.resolveSibling("unmarked.pem"),
+            Files.readString(certificate).getBytes(StandardCharsets.UTF_16LE));
+    assertRefused(new TlsFiles(null, unmarked, made.nodeKey()), "line 1 is not text in UTF-8");
   }
 
   @ParameterizedTest
