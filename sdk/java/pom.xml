@@ -175,6 +175,7 @@
             <configuration>
               <doclint>reference</doclint>
               <quiet>true</quiet>
+              <excludePackageNames>io.querator.client.internal.*</excludePackageNames>
               <includeDependencySources>true</includeDependencySources>
               <dependencySourceIncludes>
                 <dependencySourceInclude>io.querator:querator-protocol</dependencySourceInclude>

@@ -29,6 +29,7 @@ import io.querator.access.AccessRefusal;
 import io.querator.access.Rights;
 import io.querator.api.Caller;
 import io.querator.cli.queue.QueueList;
+import io.querator.client.work.Internals;
 import io.querator.queue.InspectCommand;
 import io.querator.queue.turn.TurnContext;
 import io.querator.service.routing.PartitionSlot;
@@ -230,6 +231,13 @@ final class ArchitectureTest {
           .should()
           .onlyHaveDependentClassesThat(
               IN_THE_JAVA_SDK.or(resideInAnyPackage(CLI, CONNECTORS, "io.querator.webhook", NODE)));
+
+  @ArchTest
+  static final ArchRule THE_INTERNAL_PACKAGES_OF_THE_JAVA_SDK_ARE_PRIVATE =
+      classes()
+          .that(resideInAPackage("io.querator.client.internal..").or(equivalentTo(Internals.class)))
+          .should()
+          .onlyHaveDependentClassesThat(IN_THE_JAVA_SDK);
 
   @ArchTest
   static final ArchRule ACCESS_KNOWS_NO_QUEUES_AND_NO_SERVER =

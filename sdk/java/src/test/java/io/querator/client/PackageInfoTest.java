@@ -10,9 +10,9 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
+import org.junit.jupiter.params.provider.MethodSource;
 
-/// Checks the lists of classes in `package-info.java`, which stand in for the other SDKs' folders.
+/// Checks the lists of classes in `package-info.java`, and the names of the internal packages.
 class PackageInfoTest {
   private static final Path SOURCES = Path.of("src/main/java/io/querator/client");
   private static final Path TYPESCRIPT = Path.of("../typescript/src");
@@ -20,7 +20,7 @@ class PackageInfoTest {
   private static final Pattern CLASS_NAME = Pattern.compile("`([A-Z]\\w*)`");
 
   @ParameterizedTest
-  @ValueSource(strings = {".", "work", "task"})
+  @MethodSource("packagesWithLists")
   void listsEachClassOnceUnderAHeading(String name) throws IOException {
     Path folder = SOURCES.resolve(name);
     String text = Files.readString(folder.resolve("package-info.java"));
@@ -37,19 +37,20 @@ class PackageInfoTest {
         .containsExactlyInAnyOrderElementsOf(classes);
   }
 
+  static Stream<String> packagesWithLists() throws IOException {
+    return Stream.concat(
+        Stream.of(".", "task"),
+        children(SOURCES.resolve("internal")).stream().map(name -> "internal/" + name));
+  }
+
   @Test
-  void hasAHeadingForEachFolderOfTheTypeScriptSdk() throws IOException {
+  void hasAnInternalPackageForEachFolderOfTheTypeScriptSdk() throws IOException {
     List<String> folders =
         children(TYPESCRIPT).stream()
             .filter(name -> Files.isDirectory(TYPESCRIPT.resolve(name)))
             .toList();
 
-    List<String> headings =
-        matches(HEADING, Files.readString(SOURCES.resolve("work/package-info.java")));
-
-    assertThat(headings)
-        .usingElementComparator(String.CASE_INSENSITIVE_ORDER)
-        .containsExactlyInAnyOrderElementsOf(folders);
+    assertThat(children(SOURCES.resolve("internal"))).containsExactlyInAnyOrderElementsOf(folders);
   }
 
   private static List<String> matches(Pattern pattern, String text) {

@@ -3,12 +3,12 @@ package io.querator.spring;
 import static java.util.Objects.requireNonNullElse;
 
 import io.querator.client.Limits;
+import io.querator.client.internal.base.ReturnedValues;
 import io.querator.client.task.ObjectTask;
 import io.querator.client.task.TaskWorkerBuilder;
 import io.querator.client.work.BatchHandler;
 import io.querator.client.work.Failed;
 import io.querator.client.work.Item;
-import io.querator.client.work.ReturnedValues;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;

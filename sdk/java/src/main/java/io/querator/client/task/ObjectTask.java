@@ -1,11 +1,11 @@
 package io.querator.client.task;
 
+import io.querator.client.internal.base.TaskRules;
 import io.querator.client.message.QueueProduceItem;
 import io.querator.client.message.Schedule;
 import io.querator.client.work.NewItem;
 import io.querator.client.work.OutboxRow;
 import io.querator.client.work.Parts;
-import io.querator.client.work.TaskRules;
 import java.time.Duration;
 import java.time.ZoneId;
 import java.util.ArrayList;

@@ -1,8 +1,8 @@
 package io.querator.client.task;
 
 import io.querator.client.Limits;
+import io.querator.client.internal.base.TaskRules;
 import io.querator.client.message.QueuesPutRequest;
-import io.querator.client.work.TaskRules;
 import java.time.Duration;
 import java.util.Collection;
 import java.util.Map;

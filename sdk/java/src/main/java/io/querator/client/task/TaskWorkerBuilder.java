@@ -3,12 +3,12 @@ package io.querator.client.task;
 import static java.util.Objects.requireNonNull;
 
 import io.querator.client.QueratorClient;
+import io.querator.client.internal.base.TaskRules;
 import io.querator.client.message.QueuesPutRequest;
 import io.querator.client.work.BatchHandler;
 import io.querator.client.work.Failed;
 import io.querator.client.work.Handler;
 import io.querator.client.work.Item;
-import io.querator.client.work.TaskRules;
 import io.querator.client.work.TaskWiring;
 import io.querator.client.work.Worker;
 import java.util.ArrayList;

@@ -3,11 +3,11 @@ package io.querator.client.task;
 import static java.util.Objects.requireNonNull;
 
 import io.querator.client.QueratorClient;
-import io.querator.client.work.JsonValues;
+import io.querator.client.internal.base.TaskRules;
+import io.querator.client.internal.values.JsonValues;
 import io.querator.client.work.NewItem;
 import io.querator.client.work.OutboxRow;
 import io.querator.client.work.Producer;
-import io.querator.client.work.TaskRules;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;

@@ -2,6 +2,7 @@ package io.querator.client.work;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import io.querator.client.internal.values.Json;
 import java.nio.ByteBuffer;
 
 /// Reads payloads as a type. Any parser fits, such as Protobuf's `Order::parseFrom`, or `bytes ->

@@ -1,5 +1,14 @@
 package io.querator.client.work;
 
+import io.querator.client.internal.base.Log;
+import io.querator.client.internal.steps.JobStore;
+import io.querator.client.internal.steps.Records;
+import io.querator.client.internal.steps.Scope;
+import io.querator.client.internal.steps.StoredValues;
+import io.querator.client.internal.steps.Unreadable;
+import io.querator.client.internal.tasks.FailedParts;
+import io.querator.client.internal.values.Json;
+import io.querator.client.internal.worker.Handlers;
 import io.querator.client.message.Checkpoint;
 import io.querator.client.message.FailedJob;
 import java.io.Serializable;

@@ -1,7 +1,13 @@
 package io.querator.client.work;
 
 import io.querator.client.QueratorException;
-import io.querator.client.message.QueueProduceItem;
+import io.querator.client.internal.base.DroppedWork;
+import io.querator.client.internal.client.LongLists;
+import io.querator.client.internal.testing.FakeBatches;
+import io.querator.client.internal.testing.FakeJob;
+import io.querator.client.internal.testing.FakeJobs;
+import io.querator.client.internal.testing.FakeQueueState;
+import io.querator.client.internal.values.Json;
 import io.querator.client.message.QueueSignalRequest;
 import java.time.Instant;
 import java.util.Collections;
@@ -20,7 +26,7 @@ import java.util.concurrent.CompletableFuture;
 /// assertEquals(List.of(new Mail("ada@example.com")), mails.payloads(Mail.class));
 /// ```
 public final class FakeQueue implements Producer {
-  private static final String NAME = "fake";
+  private static final String NAME = FakeJob.DEFAULT_QUEUE;
 
   private final FakeJobs jobs;
   private final String name;
@@ -73,7 +79,7 @@ public final class FakeQueue implements Producer {
   /// Runs a handler once, and returns what a worker would do with the item.
   public static <T> Ending runItem(Handler<T> handler, T payload) {
     DroppedWork.refuse(handler);
-    return FakeJobs.attempt(handler, newItem(1).with(payload));
+    return FakeJobs.attempt(handler, FakeJob.newItem(1).with(payload));
   }
 
   /// Runs a batch handler on these payloads as a worker would, with further calls for the halves of
@@ -84,15 +90,6 @@ public final class FakeQueue implements Producer {
   public static <T> List<Ending> runBatch(BatchHandler<T> handler, List<T> payloads) {
     DroppedWork.refuse(handler);
     return FakeBatches.run(handler, payloads);
-  }
-
-  static Item<byte[]> newItem(int number) {
-    FakeJob job =
-        new FakeJob(
-            new FakeJobs(),
-            NAME,
-            FakeQueueState.leased(QueueProduceItem.getDefaultInstance(), number));
-    return job.leaseAs(NAME);
   }
 
   /// Runs each waiting item through the middleware, decoding and handlers of a worker, which need

@@ -1,6 +1,13 @@
 package io.querator.client.work;
 
 import io.querator.client.Limits;
+import io.querator.client.internal.base.DroppedWork;
+import io.querator.client.internal.base.Log;
+import io.querator.client.internal.base.Ranges;
+import io.querator.client.internal.base.ReturnedValues;
+import io.querator.client.internal.base.Throwables;
+import io.querator.client.internal.steps.Attempt;
+import io.querator.client.internal.worker.AttemptLimit;
 import java.io.Serializable;
 import java.util.List;
 

@@ -6,6 +6,23 @@ import static java.util.Objects.requireNonNullElse;
 
 import io.querator.client.Limits;
 import io.querator.client.http.Threads;
+import io.querator.client.internal.base.Log;
+import io.querator.client.internal.base.Outputs;
+import io.querator.client.internal.base.ReturnedValues;
+import io.querator.client.internal.base.Throwables;
+import io.querator.client.internal.base.Timestamps;
+import io.querator.client.internal.steps.Attempt;
+import io.querator.client.internal.steps.JobStore;
+import io.querator.client.internal.steps.Loops;
+import io.querator.client.internal.steps.Records;
+import io.querator.client.internal.steps.Scope;
+import io.querator.client.internal.steps.Step;
+import io.querator.client.internal.steps.StepFutures;
+import io.querator.client.internal.steps.StoredValues;
+import io.querator.client.internal.steps.Workflow;
+import io.querator.client.internal.values.Json;
+import io.querator.client.internal.values.JsonValues;
+import io.querator.client.internal.values.ValueChange;
 import io.querator.client.message.ItemAttribute;
 import io.querator.client.message.QueueAttempt;
 import io.querator.client.message.QueueLeaseItem;
@@ -85,11 +102,6 @@ public final class Item<T> {
     this.partition = partition;
     this.payload = payload;
     this.round = round;
-  }
-
-  /// Creates an item that belongs to no node, and keeps its checkpoints in memory.
-  static Item<byte[]> of(String queue, int partition, QueueLeaseItem leased) {
-    return of(queue, partition, leased, new FakeJob(new FakeJobs(), queue, leased));
   }
 
   static Item<byte[]> of(String queue, int partition, QueueLeaseItem leased, JobStore store) {
@@ -607,7 +619,7 @@ public final class Item<T> {
     return attempt;
   }
 
-  Outputs outputs() {
+  private Outputs outputs() {
     return attempt.outputs;
   }
 
@@ -622,10 +634,6 @@ public final class Item<T> {
     return Optional.ofNullable(attempt.cancelMessage);
   }
 
-  void setCancelMessage(String message) {
-    attempt.cancelMessage = message;
-  }
-
   /// Runs `action` on a new thread when the handler is cancelled, or immediately if it already was.
   /// Use it to stop work that ignores interrupts, such as a JDBC statement or a child process.
   public void onCancel(Consumer<Cancellation> action) {
@@ -633,12 +641,6 @@ public final class Item<T> {
         reason -> Threads.daemon("querator-cancel", () -> action.accept(reason)).start());
   }
 
-  /// Only the first reason counts.
-  void cancel(Cancellation reason) {
-    attempt.cancelled.complete(reason);
-  }
-
-  /// Describes the item for logs, without its payload.
   @Override
   public String toString() {
     return attempt.toString();

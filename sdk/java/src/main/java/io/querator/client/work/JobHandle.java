@@ -1,5 +1,7 @@
 package io.querator.client.work;
 
+import io.querator.client.internal.base.TaskRules;
+
 /// A reference to a job, which a step can return and store.
 ///
 /// Only [io.querator.client.task.Job] implements this. A stored handle is restored through a

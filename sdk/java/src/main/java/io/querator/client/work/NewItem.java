@@ -1,11 +1,16 @@
 package io.querator.client.work;
 
+import static io.querator.client.internal.base.Outputs.encodable;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static java.util.Objects.requireNonNull;
 
 import com.google.protobuf.ByteString;
 import io.querator.client.GoDuration;
 import io.querator.client.Limits;
+import io.querator.client.internal.base.Ranges;
+import io.querator.client.internal.base.Timestamps;
+import io.querator.client.internal.client.ProduceChecks;
+import io.querator.client.internal.values.Json;
 import io.querator.client.message.ItemAttribute;
 import io.querator.client.message.QueueProduceItem;
 import java.time.Duration;
@@ -17,8 +22,6 @@ import org.jspecify.annotations.Nullable;
 
 /// An item to be produced. Immutable: each method returns a changed copy.
 public final class NewItem {
-  static final String WHILE_WAITING = "waiting";
-  static final String UNTIL_DONE = "done";
   private static final Duration TIME_MIN = Duration.ofMillis(1);
   private static final Pattern ALIAS = Pattern.compile("[!-~]{1,128}");
 
@@ -173,12 +176,12 @@ public final class NewItem {
 
   /// Drops this item if a [duplicate][#uniqueKey] is waiting. See [Produced#duplicate()].
   public NewItem uniqueWhileWaiting() {
-    return unique(WHILE_WAITING);
+    return unique(ProduceChecks.WHILE_WAITING);
   }
 
   /// Drops this item if a [duplicate][#uniqueKey] is waiting or leased.
   public NewItem uniqueUntilDone() {
-    return unique(UNTIL_DONE);
+    return unique(ProduceChecks.UNTIL_DONE);
   }
 
   /// Drops this item if a [duplicate][#uniqueKey] was added within this time, at most 24 hours.
@@ -227,15 +230,6 @@ public final class NewItem {
           "idempotencyKey must not be empty; leave it out to get a random one");
     }
     return new NewItem(message.toBuilder(), encodable("idempotencyKey", value), ofDefaultMapper);
-  }
-
-  /// UTF-8 has no form for half of a surrogate pair, and Java would silently write `?` instead.
-  static String encodable(String name, String text) {
-    if (text.codePoints().anyMatch(c -> Character.getType(c) == Character.SURROGATE)) {
-      throw new IllegalArgumentException(
-          name + " contains half of a surrogate pair, as after a substring() inside an emoji");
-    }
-    return text;
   }
 
   static NewItem of(QueueProduceItem message) {

@@ -8,6 +8,9 @@ import io.opentelemetry.context.Context;
 import io.querator.client.Limits;
 import io.querator.client.QueratorException;
 import io.querator.client.Text;
+import io.querator.client.internal.base.TraceHeaders;
+import io.querator.client.internal.client.OutboxOptions;
+import io.querator.client.internal.client.ProduceChecks;
 import io.querator.client.message.QueueProduceItem;
 import org.jspecify.annotations.Nullable;
 

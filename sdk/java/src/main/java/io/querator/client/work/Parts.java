@@ -1,5 +1,7 @@
 package io.querator.client.work;
 
+import io.querator.client.internal.base.TaskRules;
+import io.querator.client.internal.values.JsonValues;
 import io.querator.client.message.QueuePart;
 import io.querator.client.message.QueuePartCounts;
 import java.util.ArrayDeque;

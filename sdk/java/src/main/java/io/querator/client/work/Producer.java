@@ -3,6 +3,8 @@ package io.querator.client.work;
 import io.opentelemetry.api.OpenTelemetry;
 import io.querator.client.QueratorClient;
 import io.querator.client.QueratorException;
+import io.querator.client.internal.base.Telemetry;
+import io.querator.client.internal.client.GatheringProducer;
 import io.querator.client.message.QueuesPutRequest;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;

@@ -2,6 +2,10 @@ package io.querator.client.work;
 
 import static java.util.Objects.requireNonNullElse;
 
+import io.querator.client.internal.base.Endings;
+import io.querator.client.internal.base.ErrorFacts;
+import io.querator.client.internal.base.TaskRules;
+import io.querator.client.internal.base.Throwables;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
@@ -38,7 +42,7 @@ public final class Reject extends Verdict {
     return requireNonNullElse(super.getMessage(), "");
   }
 
-  /// See [UnreadRejections].
+  /// See `UnreadRejections`.
   void onRead(Runnable listener) {
     onRead = listener;
   }
@@ -67,7 +71,7 @@ public final class Reject extends Verdict {
 
   /// Returns a rejection in place of an error that is not retried.
   static Reject insteadOf(Throwable error) {
-    Reject reject = new Reject(Ending.of(error).error());
+    Reject reject = new Reject(Endings.of(error).error());
     reject.replaced = error instanceof Reject inner ? inner.loggedError() : error;
     return reject;
   }

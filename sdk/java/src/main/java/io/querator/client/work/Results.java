@@ -4,6 +4,9 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.querator.client.GoDuration;
 import io.querator.client.QueratorClient;
+import io.querator.client.internal.base.Log;
+import io.querator.client.internal.steps.Attempt;
+import io.querator.client.internal.values.Json;
 import io.querator.client.message.QueueItem;
 import io.querator.client.message.QueueWaitRequest;
 import io.querator.client.message.StorageItem;

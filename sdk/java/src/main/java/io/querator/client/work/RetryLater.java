@@ -2,6 +2,7 @@ package io.querator.client.work;
 
 import static java.util.Objects.requireNonNullElse;
 
+import io.querator.client.internal.base.Endings;
 import java.time.Duration;
 import org.jspecify.annotations.Nullable;
 
@@ -21,6 +22,6 @@ public final class RetryLater extends Verdict {
 
   /// Retries the item after the queue's `retry_delay`.
   public RetryLater(@Nullable String error) {
-    super(Ending.retried(requireNonNullElse(error, "")));
+    super(Endings.retried(requireNonNullElse(error, "")));
   }
 }

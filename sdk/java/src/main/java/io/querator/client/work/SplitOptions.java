@@ -2,6 +2,9 @@ package io.querator.client.work;
 
 import io.querator.client.GoDuration;
 import io.querator.client.Limits;
+import io.querator.client.internal.base.Outputs;
+import io.querator.client.internal.base.Ranges;
+import io.querator.client.internal.values.Json;
 import io.querator.client.message.QueueSplitRequest;
 import java.time.Duration;
 

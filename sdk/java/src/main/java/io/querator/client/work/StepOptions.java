@@ -1,5 +1,7 @@
 package io.querator.client.work;
 
+import io.querator.client.internal.base.Ranges;
+
 /// Options for a [step][Item#once(String, StepOptions, Item.Action)]. Immutable.
 public final class StepOptions {
   static final StepOptions NONE = new StepOptions(0);

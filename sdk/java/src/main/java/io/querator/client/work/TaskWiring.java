@@ -1,6 +1,8 @@
 package io.querator.client.work;
 
 import io.querator.client.QueueDeclaration;
+import io.querator.client.internal.base.TaskRules;
+import io.querator.client.internal.steps.QueueTimes;
 import io.querator.client.message.QueuesPutRequest;
 
 /// The settings of a worker that only the package of tasks may change. Not part of the API.

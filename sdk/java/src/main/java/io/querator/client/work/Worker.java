@@ -6,8 +6,31 @@ import io.opentelemetry.api.OpenTelemetry;
 import io.querator.client.Limits;
 import io.querator.client.QueratorClient;
 import io.querator.client.http.Threads;
+import io.querator.client.internal.base.DroppedWork;
+import io.querator.client.internal.base.Log;
+import io.querator.client.internal.base.Ranges;
+import io.querator.client.internal.base.TaskRules;
+import io.querator.client.internal.base.Telemetry;
+import io.querator.client.internal.steps.QueueTimes;
+import io.querator.client.internal.steps.SpringTransactions;
+import io.querator.client.internal.steps.StepBatcher;
+import io.querator.client.internal.steps.Unreadable;
+import io.querator.client.internal.tasks.PendingDeclarations;
+import io.querator.client.internal.transport.QueueCalls;
+import io.querator.client.internal.transport.Queues;
+import io.querator.client.internal.values.Payloads;
+import io.querator.client.internal.worker.AttemptLimit;
+import io.querator.client.internal.worker.BatchRoute;
+import io.querator.client.internal.worker.Handlers;
+import io.querator.client.internal.worker.Handlers.Route;
+import io.querator.client.internal.worker.HealthProbes;
+import io.querator.client.internal.worker.Mailbox;
+import io.querator.client.internal.worker.Polls;
+import io.querator.client.internal.worker.Signals;
+import io.querator.client.internal.worker.Tally;
+import io.querator.client.internal.worker.WorkLoop;
+import io.querator.client.internal.worker.WorkerSettings;
 import io.querator.client.message.QueueInfo;
-import io.querator.client.work.Handlers.Route;
 import java.net.InetSocketAddress;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -222,7 +245,7 @@ public final class Worker implements AutoCloseable {
       if (probes != null) {
         probes.close();
       }
-      ended.complete(Summary.NONE);
+      ended.complete(Tally.NONE);
     }
     stop();
     // A failure has been thrown by run(), or logged after start().

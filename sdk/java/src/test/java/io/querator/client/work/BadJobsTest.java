@@ -8,6 +8,7 @@ import static org.awaitility.Awaitility.await;
 
 import ch.qos.logback.classic.Level;
 import io.querator.client.Call;
+import io.querator.client.internal.steps.Attempt;
 import io.querator.client.message.QueueInfo;
 import io.querator.client.message.QueueLeaseResponse;
 import io.sentry.protocol.SentryException;

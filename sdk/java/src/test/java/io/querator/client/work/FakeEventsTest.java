@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.querator.client.Call;
+import io.querator.client.internal.base.Endings;
 import io.querator.client.message.QueuesPutRequest;
 import io.querator.client.task.Task;
 import io.querator.client.task.TaskQueue;
@@ -61,7 +62,7 @@ final class FakeEventsTest {
 
     assertThat(seen).containsExactly("abcde", "abc", "ab", "c", "de");
     assertThat(endings).map(Ending::error).containsExactly("", "", "bad", "", "");
-    assertThat(endings).filteredOn(Ending.COMPLETED::equals).hasSize(4);
+    assertThat(endings).filteredOn(Endings.COMPLETED::equals).hasSize(4);
   }
 
   record Row(List<Integer> prices) {}

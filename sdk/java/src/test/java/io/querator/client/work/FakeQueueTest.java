@@ -3,6 +3,7 @@ package io.querator.client.work;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.querator.client.QueratorClient;
+import io.querator.client.internal.base.Endings;
 import java.net.URI;
 import java.time.Duration;
 import java.time.Instant;
@@ -80,7 +81,7 @@ final class FakeQueueTest {
     }
     queue.produceAll(List.of(NewItem.json(Map.of("to", "ada")).kind("mail"), NewItem.text("hi")));
 
-    assertThat(queue.drain(worker.build())).containsExactly(Ending.COMPLETED, Ending.COMPLETED);
+    assertThat(queue.drain(worker.build())).containsExactly(Endings.COMPLETED, Endings.COMPLETED);
     assertThat(seen).containsExactly("outer", "inner", "ada", "outer", "inner", "hi");
   }
 

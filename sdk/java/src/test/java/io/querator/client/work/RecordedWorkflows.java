@@ -1,5 +1,6 @@
 package io.querator.client.work;
 
+import io.querator.client.GoDuration;
 import io.querator.client.message.Checkpoint;
 import io.querator.client.message.QueueCheckpointsRequest;
 import io.querator.client.message.QueuesPutRequest;
@@ -13,6 +14,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import tools.jackson.databind.json.JsonMapper;
 
 /// Workflows that a released SDK begins, and that [RecordedCheckpointsTest] ends with today's.
@@ -229,7 +231,8 @@ final class RecordedWorkflows {
           case SQLException sql -> sql.getSQLState() + sql.getErrorCode();
           case Refused refused -> refused.status.value();
           case NoSuchFileException file -> file.getFile();
-          case RetryLater later -> later.ending().delayText();
+          case RetryLater later ->
+              Optional.ofNullable(later.ending().delay()).map(GoDuration::format).orElse("");
           default -> "";
         };
   }

@@ -2,6 +2,10 @@ package io.querator.client.work;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.querator.client.internal.testing.FakeJob;
+import io.querator.client.internal.testing.FakeJobs;
+import io.querator.client.internal.values.Json;
+import io.querator.client.internal.worker.Release;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
@@ -48,7 +52,7 @@ final class RetryAfterTest {
   @ParameterizedTest
   @ValueSource(ints = {0, 999})
   void holdsForAtLeastASecond(int millis) {
-    Item<byte[]> item = FakeQueue.newItem(1);
+    Item<byte[]> item = FakeJob.newItem(1);
     Handler<byte[]> handler =
         _ -> {
           throw GiveBack.holding(Duration.ofMillis(millis));

@@ -23,18 +23,18 @@ import java.util.concurrent.LinkedBlockingQueue;
 import org.jspecify.annotations.Nullable;
 
 /// A real HTTP server and a client of it. The test takes each call, and answers when it wants to.
-final class SteppedNode implements AutoCloseable {
+public final class SteppedNode implements AutoCloseable {
   private final HttpServer server;
   private final QueratorClient client;
   private final Map<String, BlockingQueue<Asked<byte[]>>> calls = new ConcurrentHashMap<>();
 
   /// A call that waits for its answer.
-  record Asked<Q>(Q request, HttpExchange exchange) {
-    Q answer(Message answer) throws IOException {
+  public record Asked<Q>(Q request, HttpExchange exchange) {
+    public Q answer(Message answer) throws IOException {
       return send(200, answer);
     }
 
-    Q succeed() throws IOException {
+    public Q succeed() throws IOException {
       return answer(Reply.newBuilder().setCode(200).build());
     }
 
@@ -52,11 +52,11 @@ final class SteppedNode implements AutoCloseable {
       return refuse(code, reason.text(), Map.of(RefusalCode.DETAIL, reason.text()));
     }
 
-    Q refuseAsNotLeased(String id) throws IOException {
+    public Q refuseAsNotLeased(String id) throws IOException {
       return refuse(400, "not leased", Map.of("ids", id));
     }
 
-    Q refuseAsProxy(int status) throws IOException {
+    public Q refuseAsProxy(int status) throws IOException {
       exchange.sendResponseHeaders(status, -1);
       return drop();
     }
@@ -66,7 +66,7 @@ final class SteppedNode implements AutoCloseable {
       return request;
     }
 
-    @Nullable String header(String name) {
+    public @Nullable String header(String name) {
       return exchange.getRequestHeaders().getFirst(name);
     }
 
@@ -80,7 +80,7 @@ final class SteppedNode implements AutoCloseable {
     }
   }
 
-  SteppedNode() throws IOException {
+  public SteppedNode() throws IOException {
     server = HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
     server.createContext(
         "/",
@@ -101,12 +101,13 @@ final class SteppedNode implements AutoCloseable {
     return client.settings().nodes().getFirst();
   }
 
-  QueratorClient client() {
+  public QueratorClient client() {
     return client;
   }
 
   @SuppressWarnings("unchecked") // a message's parser makes messages of its type
-  <Q extends Message> Asked<Q> take(Call<Q, ?> call) throws IOException, InterruptedException {
+  public <Q extends Message> Asked<Q> take(Call<Q, ?> call)
+      throws IOException, InterruptedException {
     Asked<byte[]> asked = at(call.path()).take();
     return new Asked<>(
         (Q) call.request().getParserForType().parseFrom(asked.request()), asked.exchange());
@@ -125,7 +126,7 @@ final class SteppedNode implements AutoCloseable {
   }
 
   /// Items of partition 2 whose payloads are their ids.
-  static QueueLeaseResponse items(String leaseLeft, String... ids) {
+  public static QueueLeaseResponse items(String leaseLeft, String... ids) {
     QueueLeaseResponse.Builder answer = QueueLeaseResponse.newBuilder().setPartition(2);
     for (String id : ids) {
       answer

@@ -45,7 +45,8 @@ final class StepsInWorkerTest {
 
   @Test
   void logsThatAStepHasRunTooLong() throws Exception {
-    Handler<String> slow = item -> item.once("slow", () -> item.cancel(Cancellation.MAX_RUNTIME));
+    Handler<String> slow =
+        item -> item.once("slow", () -> item.attempt().cancel(Cancellation.MAX_RUNTIME));
 
     assertThat(logOf(() -> errorOf(slow))).contains("raise maxRuntime", "step=\"slow\"");
   }
@@ -54,7 +55,7 @@ final class StepsInWorkerTest {
   void advisesNoCleanupUnlessTheJobIsCancelled() throws Exception {
     Handler<String> late =
         item -> {
-          item.cancel(Cancellation.MAX_RUNTIME);
+          item.attempt().cancel(Cancellation.MAX_RUNTIME);
           item.once("next", () -> {});
         };
 

@@ -9,6 +9,15 @@ import io.opentelemetry.api.OpenTelemetry;
 import io.querator.client.Call;
 import io.querator.client.QueratorException;
 import io.querator.client.RefusalCode;
+import io.querator.client.internal.base.Telemetry;
+import io.querator.client.internal.steps.QueueTimes;
+import io.querator.client.internal.steps.StepBatcher;
+import io.querator.client.internal.transport.QueueCalls;
+import io.querator.client.internal.transport.Queues;
+import io.querator.client.internal.worker.AttemptLimit;
+import io.querator.client.internal.worker.Mailbox;
+import io.querator.client.internal.worker.PrefetchRule;
+import io.querator.client.internal.worker.Tally;
 import io.querator.client.message.QueueExtendRequest;
 import io.querator.client.message.QueueExtendResponse;
 import io.querator.client.message.QueueFlow;
@@ -208,7 +217,7 @@ final class WorkerTest {
 
     assertThat(node.take(Call.QUEUE_RELEASE).succeed().getIdsList()).containsExactly("a", "b");
     worker.stop();
-    assertThat(worker.await()).isEqualTo(Summary.NONE);
+    assertThat(worker.await()).isEqualTo(Tally.NONE);
     assertThat(begun.availablePermits()).isZero();
   }
 
@@ -314,7 +323,7 @@ final class WorkerTest {
       node.take(Call.QUEUE_STATS).answer(stats.build());
     }
 
-    assertThat(worker.await()).isEqualTo(Summary.NONE);
+    assertThat(worker.await()).isEqualTo(Tally.NONE);
   }
 
   @Test
