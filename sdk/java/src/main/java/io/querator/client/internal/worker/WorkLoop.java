@@ -21,7 +21,7 @@ public final class WorkLoop {
   private final Tally tally;
   private final Holder holder;
   private final Polls polls;
-  private final Extensions extensions;
+  private final LeaseHeartbeat heartbeat;
   private final CancelChecks cancelChecks;
 
   /// Sends the outcomes that are ready.
@@ -47,7 +47,7 @@ public final class WorkLoop {
       this.polls = new Polls(mailbox, queues.all(), items, settings);
       this.reportOutcomes = new Settlements(mailbox, queues, items, polls)::turn;
     }
-    this.extensions = new Extensions(mailbox, queues, holder);
+    this.heartbeat = new LeaseHeartbeat(mailbox, queues, holder);
     this.cancelChecks = new CancelChecks(mailbox, queues, holder);
   }
 
@@ -78,7 +78,7 @@ public final class WorkLoop {
     }
     if (mailbox.due(scanAt)) {
       scanAt = settings.batching().isOn() ? mailbox.after(BATCH_SCAN_INTERVAL) : 0;
-      extensions.turn();
+      heartbeat.turn();
       cancelChecks.turn();
     }
     holder.turn(polls);

@@ -5,7 +5,7 @@
 ///
 /// - The event loop and its settings: `WorkerSettings`, `WorkLoop`, `Mailbox`, `Pauses`
 /// - Leases items: `Polls`, `Source`, `Prefetch`, `PrefetchRule`
-/// - Extends leases (heartbeats), and detects lost ones: `Extensions`
+/// - Extends leases (heartbeats), and detects lost ones: `LeaseHeartbeat`
 /// - The items that the worker has leased, and their order within a group: `Held`, `Holder`,
 ///   `HeldItems`, `Followers`, `Group`, `Partition`
 /// - Keeps leased items from starting after a handler has held their queue: `Holds`

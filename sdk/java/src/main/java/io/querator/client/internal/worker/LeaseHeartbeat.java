@@ -15,7 +15,7 @@ import java.util.List;
 
 /// Extends leases after a third of their time, with one call per partition, and detects lost
 /// leases. Owned by the [WorkLoop].
-record Extensions(Mailbox mailbox, Queues queues, Holder holder) {
+record LeaseHeartbeat(Mailbox mailbox, Queues queues, Holder holder) {
   private static final Duration PROGRESS_INTERVAL = Duration.ofSeconds(1);
 
   void turn() {
