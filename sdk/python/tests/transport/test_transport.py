@@ -72,13 +72,15 @@ def connections_of_two_calls(answer, **options):
         (OK + b"connection: close\r\ncontent-length: 2\r\n\r\n{}", False, 2),
         (OK + b"\r\n{}", True, 2),
         (WHOLE + b"HTTP/1.1 408 Timeout\r\n\r\n", False, 2),
+        (WHOLE + WHOLE.replace(b"{}", b"[]"), False, 2),
+        (WHOLE + b"no HTTP", False, 2),
     ],
 )
 def test_reads_an_answer_and_keeps_the_connection_if_it_can(answer, hang_up, connections, blocking):
     assert connections_of_two_calls(answer, hang_up=hang_up, blocking=blocking) == connections
 
 
-@pytest.mark.parametrize("answer", [b"", WHOLE[:-1], b"no HTTP\r\n\r\n"])
+@pytest.mark.parametrize("answer", [b"", OK, WHOLE[:-1], b"no HTTP\r\n\r\n", b"HTTP/1.1 100\r\n\r\n"])
 def test_a_broken_answer_is_an_error(answer, blocking):
     with pytest.raises((httpx.ReadError, httpx.RemoteProtocolError)):
         connections_of_two_calls(answer, hang_up=True, blocking=blocking)
@@ -92,7 +94,8 @@ CHUNKED = OK + b"Transfer-Encoding: chunked\r\n\r\n"
     [
         (WHOLE, True),
         (b"HTTP/1.1 103 Early Hints\r\nlink: x\r\n\r\n" + WHOLE, True),
-        (b"HTTP/1.1 200\r\nContent-Length:2 \r\ncontent-length: 2\r\nx-content-length: 9\r\n\r\n{}", True),
+        (b"HTTP/1.1 200\r\nContent-Length:2 \r\nx-content-length: 9\r\n\r\n{}", True),
+        (OK + b"upgrade: h2\r\nconnection: upgrade\r\ncontent-length: 2\r\n\r\n{}", True),
         (CHUNKED + b"01;name=value\r\n{\r\n1\r\n}\r\n0\r\ntrailer: x\r\n\r\n", True),
         (OK + b"Connection: keep-alive, Close\r\ncontent-length: 2\r\n\r\n{}", False),
         (WHOLE.replace(b"1.1", b"1.0"), False),
@@ -109,17 +112,49 @@ def test_reads_a_response_wherever_it_is_split(answer, reusable):
     "answer",
     [
         OK + b"content-length: 2\r\ncontent-length: 3\r\n\r\n{}",
+        OK + b"content-length: 2\r\ncontent-length: 2\r\n\r\n{}",
+        OK + b"content-length: 1000000000000\r\n\r\n{}",
         OK + b"content-length: -2\r\n\r\n{}",
         OK + b"transfer-encoding: gzip, chunked\r\n\r\n",
         CHUNKED + b"-1\r\n",
         CHUNKED + b"1\r\n{}\r\n",
         OK + b"x" * 70_000,
+        b"HTTP/1.1 101 Switching\r\nupgrade: h2\r\nconnection: upgrade\r\n\r\n",
     ],
-    ids=range(6),
+    ids=range(9),
 )
 def test_refuses_a_response_whose_end_is_not_clear(answer):
     with pytest.raises(httpx.RemoteProtocolError):
         ResponseReader().feed(answer)
+
+
+@pytest.mark.parametrize(
+    ("start", "endless"),
+    [
+        (OK, b"name: value\r\n"),
+        (b"", b"HTTP/1.1 100 Continue\r\n\r\n"),
+        (CHUNKED + b"1;", b"x"),
+        (CHUNKED + b"1\r\n{\r\n0\r\n", b"trailer: x\r\n"),
+    ],
+    ids=["headers", "interim responses", "chunk extension", "trailers"],
+)
+def test_only_a_body_can_be_long(start, endless):
+    reader, body = ResponseReader(), b"x" * 100_000
+    assert reader.feed(OK + b"content-length: 200000\r\n\r\n" + body) is None
+    assert reader.feed(body) == Response(200, body * 2)
+
+    assert reader.feed(start + endless) is None
+    with pytest.raises(httpx.RemoteProtocolError, match="over 65536 bytes"):
+        reader.feed(endless * 70_000)
+
+
+def test_an_interrupt_passes_through_the_parser():
+    class Interrupted(ResponseReader):
+        def on_body(self, body):
+            raise KeyboardInterrupt
+
+    with pytest.raises(KeyboardInterrupt):
+        Interrupted().feed(WHOLE)
 
 
 def test_does_not_trust_a_connection_that_was_idle_for_long(monkeypatch, blocking):

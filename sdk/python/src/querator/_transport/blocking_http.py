@@ -72,6 +72,7 @@ class _Link:
 
     def __init__(self, connected: socket.socket) -> None:
         self._socket = connected
+        self._reader = ResponseReader()
         self.reusable = False
         self._used_at = time.monotonic()
 
@@ -90,16 +91,16 @@ class _Link:
         self._socket.close()
 
     def exchange(self, request: Request) -> Response:
-        deadline, reader, self.reusable = time.monotonic() + request.wait, ResponseReader(), False
+        deadline, self.reusable = time.monotonic() + request.wait, False
         try:
             if refusal := self._send(request, deadline):
                 return refusal
-            response = self._receive(reader, deadline)
+            response = self._receive(deadline)
         except TimeoutError as error:
             raise httpx.ReadTimeout("timed out") from error
         except OSError as error:
             raise httpx.ReadError(str(error)) from error
-        self.reusable, self._used_at = reader.reusable, time.monotonic()
+        self.reusable, self._used_at = self._reader.reusable, time.monotonic()
         return response
 
     def _send(self, request: Request, deadline: float) -> Response | None:
@@ -111,14 +112,14 @@ class _Link:
                 unsent = unsent[self._socket.send(unsent) :]
         except OSError:
             with contextlib.suppress(TimeoutError, ConnectionError, httpx.TransportError):
-                return self._receive(ResponseReader(), time.monotonic() + _REFUSAL_SECONDS)
+                return self._receive(time.monotonic() + _REFUSAL_SECONDS)
             raise
         return None
 
-    def _receive(self, reader: ResponseReader, deadline: float) -> Response:
+    def _receive(self, deadline: float) -> Response:
         while True:
             self._limit(deadline)
-            if response := reader.feed(self._socket.recv(_RECEIVE_BYTES)):
+            if response := self._reader.feed(self._socket.recv(_RECEIVE_BYTES)):
                 return response
 
     def _limit(self, deadline: float) -> None:

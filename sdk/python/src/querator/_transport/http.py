@@ -110,7 +110,7 @@ class _Link(asyncio.Protocol):
         if self._failure:
             raise self._failure
         loop = asyncio.get_running_loop()
-        self._reader, self._response = ResponseReader(), loop.create_future()
+        self._response = loop.create_future()
         timer = loop.call_later(request.wait, lambda: self._fail(httpx.ReadTimeout("timed out")))
         try:
             self._socket.write(request.encode())

@@ -5,21 +5,13 @@ much processor time for a call, and `http.client` has no asyncio interface. `too
 """
 
 import functools
-import re
-from collections.abc import Generator
 from typing import NamedTuple
 
+import httptools
 import httpx
 
-type _Parsing[T] = Generator[None, None, T]
-"""Yields whenever it needs more bytes."""
-
 _HEAD_BYTES_MAX = 65536
-_STATUS_LINE = re.compile(rb"http/1\.([01]) (\d{3})\b")
-_HEADER = re.compile(
-    rb"\r\n(content-length|transfer-encoding|connection|querator-(?:node|owner|next-key)):[ \t]*([^\r]*)"
-)
-_CHUNK_SIZE = re.compile(rb"([0-9a-fA-F]{1,8})[ \t]*(;.*)?")
+_LENGTH_DIGITS_MAX = 12
 
 
 class Origin(NamedTuple):
@@ -72,79 +64,76 @@ class Response(NamedTuple):
 
 
 class ResponseReader:
-    """Reads one response, following RFC 9112, section 6.3."""
+    """Reads the responses of one connection. httptools parses them, and calls the methods `on_...`."""
 
     def __init__(self) -> None:
         self.reusable = False
-        """The response is complete, and the connection can carry another request."""
-        self._buffer = bytearray()
-        self._closed = False
-        self._parsing = self._response()
+        """The last response is complete, and the connection can carry another request."""
+        self._parser = httptools.HttpResponseParser(self)
+        self._headers: dict[bytes, bytes] = {}
+        self._body: list[bytes] = []
+        self._ends_with_connection = False
+        self._head_bytes = 0
+        """The bytes since the last piece of a body, so that chunk sizes and trailers have a bound too."""
+        self._response: Response | None = None
 
     def feed(self, data: bytes) -> Response | None:
         """Returns the response once it is complete. Empty `data` means that the connection was closed."""
-        self._buffer += data
-        self._closed = not data
-        try:
-            next(self._parsing)
-        except StopIteration as ended:
-            response: Response = ended.value
-            return response
-        if self._closed:
+        self._head_bytes += len(data)
+        self._parse(data)
+        self._check_limits()
+        if not data and self._ends_with_connection:
+            self.on_message_complete()
+        response, self._response = self._response, None
+        if response:
+            self._head_bytes = 0
+        elif not data:
             raise httpx.ReadError("the connection was closed")
-        return None
+        return response
 
-    def _response(self) -> _Parsing[Response]:
-        status = 100
-        while status < 200:
-            head = (yield from self._until(b"\r\n\r\n")).lower()
-            if not (line := _STATUS_LINE.match(head)):
-                raise httpx.RemoteProtocolError(f"the response is not HTTP/1.1: {head[:40]!r}")
-            is_current, status = line[1] == b"1", int(line[2])
-        headers: dict[bytes, bytes] = {}
-        for name, value in _HEADER.findall(head):
-            headers[name] = b",".join(dict.fromkeys((headers.get(name, value.strip()), value.strip())))
-        body = b"" if status in (204, 304) else (yield from self._body(headers))
-        keep_alive = is_current and b"close" not in headers.get(b"connection", b"")
-        self.reusable = keep_alive and not self._closed and not self._buffer
-        node, owner = headers.get(b"querator-node", b""), headers.get(b"querator-owner", b"")
-        next_key = headers.get(b"querator-next-key", b"").decode("latin-1")
-        return Response(status, body, node.decode("latin-1"), owner.decode("latin-1"), next_key)
+    def _parse(self, data: bytes) -> None:
+        try:
+            self._parser.feed_data(data)
+        except httptools.HttpParserCallbackError as error:
+            # The callbacks raise only what a signal handler raises in them, such as `KeyboardInterrupt`.
+            raise error.__context__ or error from None
+        except (httptools.HttpParserError, httptools.HttpParserUpgrade) as error:
+            self.reusable = False
+            if not self._response:
+                raise httpx.RemoteProtocolError(f"the response is not valid HTTP/1.1: {error}") from error
 
-    def _body(self, headers: dict[bytes, bytes]) -> _Parsing[bytes]:
-        encoding, length = headers.get(b"transfer-encoding"), headers.get(b"content-length")
-        if encoding == b"chunked":
-            return (yield from self._chunks())
-        if encoding is not None or (length is not None and not re.fullmatch(rb"\d{1,12}", length)):
-            raise httpx.RemoteProtocolError(f"the length of the response is not clear: {headers}")
-        if length is not None:
-            return (yield from self._take(int(length)))
-        while not self._closed:
-            yield
-        return bytes(self._buffer)
+    def _check_limits(self) -> None:
+        if self._head_bytes > _HEAD_BYTES_MAX:
+            raise httpx.RemoteProtocolError(f"the response has over {_HEAD_BYTES_MAX} bytes of headers")
+        if len(length := self._headers.get(b"content-length", b"")) > _LENGTH_DIGITS_MAX:
+            raise httpx.RemoteProtocolError(f"the response is too long: {length!r} bytes")
+        if (encoding := self._headers.get(b"transfer-encoding", b"chunked")).lower() != b"chunked":
+            raise httpx.RemoteProtocolError(f"the response's transfer encoding is not chunked: {encoding!r}")
 
-    def _chunks(self) -> _Parsing[bytes]:
-        chunks: list[bytes] = []
-        while match := _CHUNK_SIZE.fullmatch((yield from self._until(b"\r\n"))):
-            if not (size := int(match[1], 16)):
-                while (yield from self._until(b"\r\n")):  # Skips the trailer fields.
-                    pass
-                return b"".join(chunks)
-            chunks.append((yield from self._take(size)))
-            if (yield from self._take(2)) != b"\r\n":
-                break
-        raise httpx.RemoteProtocolError("the response has a malformed chunk")
+    def on_message_begin(self) -> None:
+        self.reusable, self._headers = False, {}
 
-    def _until(self, end: bytes) -> _Parsing[bytes]:
-        while (index := self._buffer.find(end)) < 0:
-            if len(self._buffer) > _HEAD_BYTES_MAX:
-                raise httpx.RemoteProtocolError(f"the response has over {_HEAD_BYTES_MAX} bytes of headers")
-            yield
-        return (yield from self._take(index + len(end)))[:index]
+    def on_header(self, name: bytes, value: bytes) -> None:
+        self._headers.setdefault(name.lower(), value.strip())
 
-    def _take(self, count: int) -> _Parsing[bytes]:
-        while len(self._buffer) < count:
-            yield
-        taken = bytes(self._buffer[:count])
-        del self._buffer[:count]
-        return taken
+    def on_headers_complete(self) -> None:
+        headers = self._headers
+        self._ends_with_connection = b"content-length" not in headers and b"transfer-encoding" not in headers
+
+    def on_body(self, body: bytes) -> None:
+        self._body.append(body)
+        self._head_bytes = 0
+
+    def on_message_complete(self) -> None:
+        """Skips an interim response, and any that follows the answer."""
+        status, header = self._parser.get_status_code(), self._headers.get
+        if status >= 200 and not self._response:
+            self.reusable = self._parser.should_keep_alive()
+            self._response = Response(
+                status,
+                b"".join(self._body),
+                header(b"querator-node", b"").decode("latin-1"),
+                header(b"querator-owner", b"").decode("latin-1"),
+                header(b"querator-next-key", b"").decode("latin-1"),
+            )
+        self._body, self._ends_with_connection = [], False
