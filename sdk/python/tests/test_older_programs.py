@@ -4,8 +4,7 @@ import asyncio
 from dataclasses import dataclass, field
 
 import httpx
-import pytest
-from support import output_of, program, stored, typed, until
+from support import output_of, program, typed, until
 
 from querator import Client, Item, Worker
 from querator.testing import FakeQueue, run_item
@@ -48,41 +47,6 @@ def test_a_test_double_can_await():
         with Client(transport=transport) as client:
             client.produce("q", 1)
     assert len(fake.items("q")) == 2
-
-
-@pytest.mark.parametrize("transport", ["HTTPTransport", "AsyncHTTPTransport"])
-def test_a_transport_of_httpx_opens_its_own_connections_after_a_fork(url, client, queue, transport):
-    source = f"""
-        import httpx
-
-        def noted(response):
-            ports.append(response.extensions["network_stream"].get_extra_info("client_addr")[1])
-            return response
-
-        class Noting(httpx.{transport}):
-            def handle_request(self, request):
-                return noted(super().handle_request(request))
-
-            async def handle_async_request(self, request):
-                return noted(await super().handle_async_request(request))
-
-        ports = []
-        client = Client(transport=Noting(limits=httpx.Limits(keepalive_expiry=600)))
-        client.produce(QUEUE, 1)
-        if not os.fork():
-            client.produce(QUEUE, 2)
-            client.close()
-            print("child", len(set(ports)))
-            os._exit(0)
-        os.wait()
-        client.produce(QUEUE, 3)
-        print("parent", len(set(ports)))
-    """
-    with program(source, url, queue) as process:
-        output = output_of(process)
-    assert "child 2\n" in output
-    assert "parent 1\n" in output
-    assert len(stored(client, queue)) == 3
 
 
 def test_exclusive_signals_all_count_and_do_not_reach_the_program(url, client, queue):

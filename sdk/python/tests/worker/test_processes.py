@@ -191,11 +191,13 @@ def test_the_command_says_what_is_wrong(command, target, message):
     [
         ("Blocking()", "create the transport and its client after the fork"),
         ("Async()", "create the transport and its client after the fork"),
+        ("httpx.HTTPTransport()", "create the transport and its client after the fork"),
+        ("httpx.AsyncHTTPTransport()", "create the transport and its client after the fork"),
         ("httpx.MockTransport(lambda _: httpx.Response(200, json={}))", "sent"),
         ("FakeQueue()", "sent"),
     ],
 )
-def test_a_transport_that_may_have_connections_is_refused_after_a_fork(transport, outcome):
+def test_a_transport_that_may_have_connections_is_refused_after_a_fork(url, queue, transport, outcome):
     source = f"""
         import httpx
         from querator.testing import FakeQueue
@@ -222,7 +224,7 @@ def test_a_transport_that_may_have_connections_is_refused_after_a_fork(transport
         os.wait()
         client.produce(QUEUE, 3)
     """
-    with program(source, "http://querator.invalid", "q") as process:
+    with program(source, url, queue) as process:
         assert output_of(process).count(outcome + "\n") == 2
 
 

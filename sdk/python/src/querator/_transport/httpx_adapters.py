@@ -11,10 +11,6 @@ from .http_messages import Request, Response
 from .sockets import CONNECT_SECONDS_MAX
 
 _CLOSE_SECONDS = 10
-_POOL_STATE = ("_connections", "_requests", "_optional_thread_lock")
-
-_inherited: list[object] = []
-"""Keeps the garbage collector from closing the connections of the parent process."""
 
 
 def _converted(request: Request) -> httpx.Request:
@@ -42,27 +38,11 @@ def _claim(transport: httpx.BaseTransport | httpx.AsyncBaseTransport) -> None:
         return
     # The owner is stored on the transport, because several clients may share it.
     owner = vars(transport).setdefault("_querator_process", os.getpid())
-    if owner != os.getpid() and _forget_connections(transport):
-        vars(transport)["_querator_process"] = os.getpid()
-    elif owner != os.getpid():
+    if owner != os.getpid():
         raise RuntimeError(
             f"this {type(transport).__name__} was first used in process {owner}, and its connections cannot "
             "be shared across a fork; create the transport and its client after the fork"
         )
-
-
-def _forget_connections(transport: object) -> bool:
-    """Empties the pool of one of httpx's own transports in a forked child. Returns whether it could.
-
-    httpx has no public way to do this without closing the connections, which the parent still uses.
-    """
-    pool = getattr(getattr(transport, "_pool", None), "__dict__", {})
-    if not all(name in pool for name in _POOL_STATE):
-        return False
-    for name in _POOL_STATE:
-        _inherited.append(pool[name])
-        pool[name] = type(pool[name])()
-    return True
 
 
 class HttpxTransport:

@@ -57,8 +57,8 @@ class Configured:
           Proxy variables are ignored; for a forward proxy, give `httpx.HTTPTransport(proxy=...)`.
           `AsyncClient` and `Worker` need an async transport, such as `httpx.AsyncHTTPTransport`, and each
           needs its own instance. `Client` accepts an async transport, too, and runs it in a thread.
-          `FakeQueue` and the transports of httpx also work after a `fork`. Any other transport raises
-          `RuntimeError` outside the process that first used it, because connections cannot be shared.
+          A transport that may have connections raises `RuntimeError` outside the process that first used it,
+          so create it after a `fork`.
         """
         if url is None:
             url = os.environ.get("QUERATOR_URL") or "http://localhost:2319"
