@@ -56,10 +56,10 @@ export class Connection {
   /** Since when, and until when, every attempt has failed to connect. */
   readonly #outage = { began: 0, last: -Infinity };
 
-  constructor(settings: Settings, closed?: AbortSignal, transport = transportOf(settings)) {
+  constructor(settings: Settings, closed?: AbortSignal) {
     this.#settings = settings;
     this.#closed = closed;
-    this.#transport = transport;
+    this.#transport = transportOf(settings);
     this.#owners = new Owners(settings.urls);
     this.#node = Math.floor(Math.random() * settings.urls.length);
   }

@@ -13,11 +13,10 @@ const OWNER = "querator-owner";
 const NEXT_KEY = "querator-next-key";
 /** Idle connections are closed before servers and proxies usually close them. */
 const POOL = { keepAlive: true, timeout: 4000 };
-const HTTP_AGENT = new http.Agent(POOL);
-const HTTPS_AGENT = new https.Agent(POOL);
-/** Where Node's fetch and each version of the package undici keep what `setGlobalDispatcher` was given. */
-const DISPATCHERS = [1, 2].map((version) => Symbol.for(`undici.globalDispatcher.${version}`));
-const NODES_FETCH = /internal\/deps\/undici|lazyUndici/;
+/** Node applies this variable only to its own agents. */
+const PROXY = process.env.NODE_USE_ENV_PROXY === "1" ? { proxyEnv: process.env } : {};
+const HTTP_AGENT = new http.Agent({ ...POOL, ...PROXY });
+const HTTPS_AGENT = new https.Agent({ ...POOL, ...PROXY });
 const NOT_CONNECTED = ["ECONNREFUSED", "ENOTFOUND", "EAI_AGAIN", "UND_ERR_CONNECT_TIMEOUT"];
 
 export interface Request {
@@ -47,55 +46,22 @@ export interface Exchange {
 
 export type Transport = (url: string, path: string, request: Request) => Exchange;
 
-/** The `fetch` option comes first, then the `tls` option, then what the program has done to the global fetch. */
 export function transportOf(settings: Settings): Transport {
-  if (settings.fetch) return fetchTransport(settings.fetch);
-  const direct = directTransport(settings);
-  if (settings.tls) return direct;
-  // Frameworks such as Next.js replace fetch with one that caches GET requests.
-  const global = fetchTransport((url, request) =>
-    fetch(url, { ...request, ...(request.method === "GET" && { cache: "no-store" }) }),
-  );
-  // In Deno and Bun, fetch is the native client and node:http is an emulation.
-  if (process.versions.deno ?? process.versions.bun) return global;
-  return (url, path, request) => (hasReplacedFetch() || hasCustomDispatcher() ? global : direct)(url, path, request);
-}
-
-/** A mock may be installed before this module is loaded, so Node's own fetch is recognised by its source. */
-function hasReplacedFetch(): boolean {
-  return typeof fetch === "function" && !NODES_FETCH.test(Function.prototype.toString.call(fetch));
-}
-
-/** Whether the program has given fetch a proxy, certificates, a mock or the like. When in doubt, it has. */
-export function hasCustomDispatcher(): boolean {
-  const dispatchers = DISPATCHERS.map((key) => (globalThis as Record<symbol, object | undefined>)[key]);
-  // undici 8 keeps a wrapper of its dispatcher under the older key.
-  return dispatchers.some((each) => each && each.constructor.name !== "Dispatcher1Wrapper" && !isDefaultAgent(each));
-}
-
-/** The first use of fetch installs an Agent without options. undici has no public way to recognise it. */
-function isDefaultAgent(dispatcher: object): boolean {
-  if (dispatcher.constructor.name !== "Agent" || Object.hasOwn(dispatcher, "dispatch")) return false;
-  const symbols = Object.getOwnPropertySymbols(dispatcher);
-  const field = (name: string): unknown =>
-    Reflect.get(
-      dispatcher,
-      symbols.find((each) => each.description === name)!,
-    );
-  const [options, factory] = [field("options"), field("factory")];
-  return (
-    typeof factory === "function" &&
-    factory.name === "defaultFactory" &&
-    Reflect.get(dispatcher, "dispatch") === Reflect.get(Object.getPrototypeOf(dispatcher) as object, "dispatch") &&
-    Object.values(options ?? [true]).every((value) => value === undefined || value === Infinity)
-  );
+  return settings.fetch ? fetchTransport(settings.fetch) : directTransport(settings);
 }
 
 function fetchTransport(send: NonNullable<ClientOptions["fetch"]>): Transport {
   return (url, path, request) => {
     const controller = new AbortController();
     const answer = async (): Promise<Answer> => {
-      const response = await send(url + path, { ...request, redirect: "manual", signal: controller.signal });
+      // The fetch of frameworks such as Next.js caches GET requests.
+      const caching = request.method === "GET" && ({ cache: "no-store" } as const);
+      const response = await send(url + path, {
+        ...request,
+        ...caching,
+        redirect: "manual",
+        signal: controller.signal,
+      });
       // A program's stand-in for fetch may return no headers.
       const header = (name: string) => (response as Partial<Response>).headers?.get(name);
       const text = await response.text();
@@ -119,8 +85,7 @@ export function systemError(thrown: unknown): NodeJS.ErrnoException {
   return Object((thrown as Error | undefined)?.cause ?? thrown) as NodeJS.ErrnoException;
 }
 
-/** Uses node:http, whatever the program has done to fetch. */
-export function directTransport({ urls, tls }: Settings): Transport {
+function directTransport({ urls, tls }: Settings): Transport {
   const secureAgent = tls ? tlsAgent(tls, POOL) : HTTPS_AGENT;
   const targets = new Map(urls.map((url) => [url, urlToHttpOptions(new URL(url))]));
   return (url, path, { method, headers, body }) => {

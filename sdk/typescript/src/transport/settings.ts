@@ -20,8 +20,8 @@ export interface ClientOptions {
    */
   userAgent?: string;
   /**
-   * Sends the requests instead of `node:http`. A function cannot be passed to another thread, so a worker with such a
-   * client extends its leases on the main thread.
+   * Sends the requests instead of `node:http`. Without it, the client uses neither the global `fetch` nor its dispatcher.
+   * A function cannot be passed to another thread, so a worker with such a client extends its leases on the main thread.
    */
   fetch?: (url: string, request: RequestInit) => Promise<Response>;
 }

@@ -126,7 +126,7 @@ export class Lifecycle {
     }
     await this.hooks.prepare?.();
     if (this.stopping.aborted) return undefined;
-    this.#loop = launch(this.plan, (report) => this.#receive(report), this.stopping);
+    this.#loop = launch(this.plan, (report) => this.#receive(report));
     this.#sendNow = await this.#loop;
     this.hooks.launched();
     return this.#ended.promise;

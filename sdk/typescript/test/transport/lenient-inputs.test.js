@@ -1,29 +1,19 @@
-// A replaced global fetch, and the unusual values that the client accepts.
+// The option fetch, and the unusual values that the client accepts.
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { Client, withSchema } from "querator";
 import { FakeQueue } from "querator/testing";
-import { listen, nodeTest, root, runNode, until } from "../support.js";
+import { listen, nodeTest, until } from "../support.js";
 
-test("a replaced global fetch is used until it is restored", async (t) => {
-  const { url } = await listen(t, (call, reply) =>
-    reply.end(JSON.stringify({ agent: call.headers["user-agent"] ?? "node:http" })),
-  );
-  const client = new Client(url);
-  const { mock } = t.mock.method(globalThis, "fetch", async () => Response.json({ agent: "mock" }));
-  assert.deepEqual(await client.call("access.me"), { agent: "mock" });
+test("a replaced global fetch is used only if it is passed as the option", async (t) => {
+  const { url } = await listen(t, (_, reply) => reply.end('{"from":"server"}'));
+  const { mock } = t.mock.method(globalThis, "fetch", async () => Response.json({ from: "mock" }));
+  assert.deepEqual(await new Client(url).call("access.me"), { from: "server" });
+
+  const client = new Client(url, { fetch });
+  assert.deepEqual(await client.call("access.me"), { from: "mock" });
   await client.queueStats("q");
   assert.equal(mock.calls[1].arguments[1].cache, "no-store");
-  mock.restore();
-  assert.deepEqual(await client.call("access.me"), { agent: "node:http" });
-});
-
-test("a global fetch that was replaced before the import is used", async (t) => {
-  const { url } = await listen(t, (_, reply) => reply.end('{"ids":["server"]}'));
-  const source = `
-    globalThis.fetch = async () => Response.json({ ids: ["mock"] });
-    new (require("querator").Client)("${url}").produce("q", 1).then(({ id }) => console.log(id));`;
-  assert.equal(await runNode(t, root, "-e", source).prints(/mock|server/), "mock");
 });
 
 test("a value that JSON would leave out is refused, except for a property that is undefined", async () => {

@@ -94,9 +94,9 @@ test("unusable tls options are refused when the client is made", () => {
 });
 
 nodeTest(
-  "a private authority in the global dispatcher serves client and worker",
+  "with the option fetch, a private authority in the global dispatcher serves client and worker",
   async ({ queue, start, warnings, t }) => {
-    const client = new Client((await listen(t, forward, contents(node))).url);
+    const client = new Client((await listen(t, forward, contents(node))).url, { fetch });
     useDispatcher(t, new Agent({ connect: { ca: readFileSync(node.cert) } }));
     await client.produce(queue, 1);
     const worker = start(() => {}, { client });
@@ -105,13 +105,34 @@ nodeTest(
   },
 );
 
-nodeTest("a global dispatcher that the node does not need leaves the worker its thread", async (context) => {
+nodeTest("a global dispatcher alone leaves the worker its thread", async (context) => {
   const { client, queue, start, warnings, t } = context;
   useDispatcher(t, new Agent({ connect: { ca: readFileSync(node.cert) } }));
   await client.produce(queue, 1);
   const worker = start(() => {});
   await until(() => worker.counts.completed === 1);
   assert.deepEqual(warnings, []);
+});
+
+nodeTest("NODE_USE_ENV_PROXY applies to the client and to the worker's thread", async ({ queue, t }) => {
+  const paths = new Set();
+  const proxy = await listen(t, (request, reply) => {
+    paths.add((request.url = new URL(request.url).pathname));
+    forward(request, reply);
+  });
+  const { url } = await listen(t, assert.fail);
+  const variables = { NODE_USE_ENV_PROXY: "1", http_proxy: proxy.url, no_proxy: "", NO_PROXY: "" };
+  t.mock.property(process, "env", { ...process.env, ...variables });
+  const text = `import { Client, Worker } from "querator";
+    const client = new Client("${url}");
+    await client.produce("${queue}", 1);
+    await new Worker("${queue}", () => console.log("handled"), { client, logger: { warn: () => process.exit(1) } }).run();`;
+
+  const program = runNode(t, root, "--input-type=module", "--eval", text);
+
+  await program.prints(/handled/);
+  await program.stops();
+  assert.ok(paths.has("/v1/queue.produce") && paths.has("/v1/queue.lease"));
 });
 
 // fetch is slower, and gives up on a long poll after 5 minutes.
