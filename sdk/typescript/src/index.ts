@@ -1,3 +1,4 @@
+/// <reference lib="esnext.disposable" preserve="true" />
 // In the order of the reference.
 export { Tasks } from "./tasks/tasks.js";
 export type { Task, TaskHandler, JobOptions } from "./tasks/task.js";
@@ -62,4 +63,5 @@ export type { Redrive, RedriveOptions, RedrivePreview } from "./client/redrives.
 export type { Flow, FlowLimits, Tenant } from "./client/flow-control.js";
 export type { Schedule, ScheduleRun, ScheduleState } from "./client/schedules.js";
 export { tenantSecret, type Push } from "./client/push.js";
+export type { Duration, Time, WithoutTemporal } from "./base/temporal.js";
 export { QueratorError, type Outcome } from "./base/errors.js";

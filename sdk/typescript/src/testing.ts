@@ -1,4 +1,5 @@
 // Tests for your handlers and producers.
+/// <reference lib="esnext.disposable" preserve="true" />
 import { writeJson } from "./base/json.js";
 import type { QueuePart, QueueProduceItem } from "./base/messages.js";
 import { checkOptions, type OptionNames } from "./base/option-checks.js";

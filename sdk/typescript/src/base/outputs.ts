@@ -2,6 +2,7 @@ import type { NewItem } from "../client/items.js";
 import { YEAR_MS } from "./durations.js";
 import type { QueueDone, QueueSplitRequest } from "./messages.js";
 import { checkOptions } from "./option-checks.js";
+import { fromTemporal, withoutTemporal, type Duration, type WithoutTemporal } from "./temporal.js";
 import type { Verdict } from "./verdicts.js";
 
 /** A follow-up or a part. */
@@ -13,7 +14,7 @@ export interface NextItem extends NewItem {
 /** Return it to complete the item with a result or with follow-ups. */
 export class Done {
   /** Not named `then`, which would make the object look like a promise. */
-  readonly followUps: readonly NextItem[];
+  readonly followUps: readonly WithoutTemporal<NextItem>[];
 
   /**
    * `result` is up to 64 KiB of JSON, for `Client.result` or for the item's parent. `then` has up to 10,000 items, which
@@ -24,13 +25,13 @@ export class Done {
     options: { then?: Iterable<NextItem> } = {},
   ) {
     checkOptions("the options of Done", options, { then: true });
-    this.followUps = [...(options.then ?? [])];
+    this.followUps = [...(options.then ?? [])].map(withoutTemporal);
   }
 }
 
 /** Return it to add up to 10,000 parts. The handler gets the item again, at the next `step`, when all have ended. */
 export class Split {
-  readonly parts: readonly NextItem[];
+  readonly parts: readonly WithoutTemporal<NextItem>[];
   /** Up to 4 KiB of JSON, which the next step reads as `item.memo`. */
   readonly memo: unknown;
   /** How long to wait for the parts. Default: the queue's `expireTimeoutMs`. */
@@ -40,12 +41,12 @@ export class Split {
 
   constructor(
     parts: Iterable<NextItem>,
-    options: { memo?: unknown; timeoutMs?: number; requireSuccess?: boolean } = {},
+    options: { memo?: unknown; timeoutMs?: Duration; requireSuccess?: boolean } = {},
   ) {
     checkOptions("the options of Split", options, { memo: true, timeoutMs: true, requireSuccess: true });
-    this.parts = [...parts];
+    this.parts = [...parts].map(withoutTemporal);
     this.memo = options.memo;
-    this.timeoutMs = options.timeoutMs;
+    this.timeoutMs = fromTemporal("timeoutMs", options.timeoutMs);
     if (options.requireSuccess) this.requireSuccess = true;
   }
 }
@@ -53,7 +54,7 @@ export class Split {
 /** How `gather` waits for its parts. */
 export interface GatherOptions {
   /** Default: the queue's `expireTimeoutMs`. */
-  timeoutMs?: number;
+  timeoutMs?: Duration;
   /** The job keeps waiting for a part that was dead-lettered, so that you can redrive that part. */
   requireSuccess?: boolean;
 }

@@ -2,6 +2,7 @@
 // ISO 8601 dates, and a proxy may add the header a second time.
 import { checkedMs, YEAR_MS } from "./durations.js";
 import { checkOptions } from "./option-checks.js";
+import type { Duration } from "./temporal.js";
 
 const NUMBER = /^(\d+(?:\.\d+)?) ?(?:s|seconds?)?$/;
 /** Separates repeated values. The comma in a date follows the name of a day instead. */
@@ -25,7 +26,7 @@ const ASCTIME_DATE = /^[A-Z][a-z]{2} (\w{3}) {1,2}(\d\d?) (\S+) (\d{4})$/;
  */
 export function retryAfterMs(
   value: string | null | undefined,
-  options: { defaultMs?: number; date?: string | null } = {},
+  options: { defaultMs?: Duration; date?: string | null } = {},
 ): number {
   checkOptions("the options of retryAfterMs", options, { defaultMs: true, date: true });
   const defaultMs = checkedMs("defaultMs", options.defaultMs ?? 60_000);

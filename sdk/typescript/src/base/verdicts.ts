@@ -4,6 +4,7 @@ import { withoutCredentials } from "./credentials.js";
 import { checkedMs } from "./durations.js";
 import { checkOptions } from "./option-checks.js";
 import type { Done, Split } from "./outputs.js";
+import type { Duration } from "./temporal.js";
 
 /** The most errors that one error text names, and the most characters of each, so that the innermost cause has room. */
 const NESTED_MAX = 10;
@@ -23,13 +24,11 @@ const holding = new WeakSet<GiveBack>();
 /** Throw it to retry the item after a delay. The attempt counts. */
 export class RetryLater extends Error {
   override name = "RetryLater";
+  readonly delayMs: number;
 
-  constructor(
-    readonly delayMs: number,
-    reason = "",
-  ) {
+  constructor(delayMs: Duration, reason = "") {
     super(typeof reason === "string" ? reason : describe(reason));
-    checkedMs("delayMs", delayMs);
+    this.delayMs = checkedMs("delayMs", delayMs);
   }
 }
 
@@ -39,18 +38,16 @@ export class RetryLater extends Error {
  */
 export class GiveBack extends Error {
   override name = "GiveBack";
+  readonly delayMs: number;
 
   /**
    * With `hold`, the item's partition delivers nothing to any worker during the delay, but for at least a second and at
    * most an hour. Use it with `retryAfterMs` when a provider answers 429. The hold ends early if
    * the partition moves to another node, or if its owner restarts.
    */
-  constructor(
-    readonly delayMs = 0,
-    options: { hold?: boolean } = {},
-  ) {
+  constructor(delayMs: Duration = 0, options: { hold?: boolean } = {}) {
     super();
-    checkedMs("delayMs", delayMs);
+    this.delayMs = checkedMs("delayMs", delayMs);
     checkOptions("the options of GiveBack", options, { hold: true });
     if (options.hold) holding.add(this);
   }

@@ -3,6 +3,7 @@ import { writeJson } from "../base/json.js";
 import type * as messages from "../base/messages.js";
 import { checkOptions, type OptionNames } from "../base/option-checks.js";
 import { observe } from "../base/telemetry.js";
+import type { Duration, Time, WithoutTemporal } from "../base/temporal.js";
 import { Connection, type Call } from "../transport/connection.js";
 import { settingsOf, type ClientOptions, type Settings } from "../transport/settings.js";
 import { writeValue } from "../values/stored-values.js";
@@ -162,7 +163,7 @@ export class Client {
   }
 
   /** The limits of a queue, and the shares and limits of its tenants. */
-  async getFlow(queue: string): Promise<Flow> {
+  async getFlow(queue: string): Promise<WithoutTemporal<Flow>> {
     return readFlow((await this.#info(queue)).flow);
   }
 
@@ -280,7 +281,7 @@ export class Client {
   async reschedule(
     queue: string,
     ids: readonly string[],
-    time: { delayMs?: number; at?: Date } = {},
+    time: { delayMs?: Duration; at?: Time } = {},
   ): Promise<RescheduleResult> {
     checkOptions("the options of reschedule", time, { delayMs: true, at: true });
     // These have no properties of their own, so they would be read as "now".
@@ -358,6 +359,11 @@ export class Client {
   async close(): Promise<void> {
     this.#closed = true;
     if (this.#underWay > 0) await this.#drained.promise;
+  }
+
+  /** Calls `close` at the end of an `await using`. */
+  async [Symbol.asyncDispose](): Promise<void> {
+    await this.close();
   }
 
   #produce(queue: string, items: messages.QueueProduceItem[], options: ProduceOptions): Promise<Produced[]> {

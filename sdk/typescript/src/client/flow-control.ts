@@ -1,6 +1,7 @@
 import { optionalDuration, parseDuration } from "../base/durations.js";
 import type { QueueFlow, QueueTenant } from "../base/messages.js";
 import { checkOptions, finite, type OptionNames } from "../base/option-checks.js";
+import type { Duration, WithoutTemporal } from "../base/temporal.js";
 
 /** Limits of a queue or of a tenant. */
 export interface FlowLimits {
@@ -25,7 +26,7 @@ export interface Flow extends FlowLimits {
   /** How many items of one group a lease call may get. Default: 1. */
   groupBatch?: number;
   /** After so long, items of lower priority get every eighth delivery. Default: 5 minutes. */
-  patienceMs?: number;
+  patienceMs?: Duration;
   /** By name. The name `""` stands for each tenant that is not listed. */
   tenants?: Record<string, Tenant>;
 }
@@ -56,7 +57,13 @@ function writeLimits({ maxLeased, rate, burst }: FlowLimits): QueueTenant {
   return { max_leased: finite("maxLeased", maxLeased), rate: finite("rate", rate), burst: finite("burst", burst) };
 }
 
-export function readFlow({ max_leased, group_batch, patience, tenants, ...rates }: QueueFlow = {}): Flow {
+export function readFlow({
+  max_leased,
+  group_batch,
+  patience,
+  tenants,
+  ...rates
+}: QueueFlow = {}): WithoutTemporal<Flow> {
   return {
     ...rates,
     ...(max_leased && { maxLeased: max_leased }),

@@ -3,6 +3,7 @@ import { types } from "node:util";
 import { durationText, optionalDuration } from "../base/durations.js";
 import type { QueueProduceItem } from "../base/messages.js";
 import { checkOptions, finite, type OptionNames } from "../base/option-checks.js";
+import { fromTemporal, type Duration, type Time } from "../base/temporal.js";
 import { writeAttributes, type Attribute } from "../values/attributes.js";
 import { encode } from "../values/payloads.js";
 
@@ -22,9 +23,9 @@ export interface ItemOptions {
   /** Up to 10 typed values of 1 MiB in all (SQS: message attributes). */
   attributes?: Readonly<Record<string, string | number | bigint | Uint8Array | Attribute>>;
   /** Hides the item for so long. */
-  delayMs?: number;
+  delayMs?: Duration;
   /** Hides the item until then, by the node's clock. */
-  at?: Date;
+  at?: Time;
   /** From 1, which is leased first, to 5. Without it, 3. */
   priority?: number;
   /** The customer or other party whose weight and limits apply to the item. */
@@ -37,12 +38,12 @@ export interface ItemOptions {
    * that also have `unique` or `replace` and no key.
    */
   uniqueKey?: string;
-  /** Skips the item if a duplicate is `waiting`, is not `done`, or was added within this many milliseconds. */
-  unique?: "waiting" | "done" | number;
+  /** Skips the item if a duplicate is `waiting`, is not `done`, or was added within this duration. */
+  unique?: "waiting" | "done" | Duration;
   /** It replaces a waiting duplicate. With `delayMs`, this debounces. */
   replace?: boolean;
   /** With `replace`: how long the work may be put off, counted from the first item. */
-  maxDelayMs?: number;
+  maxDelayMs?: Duration;
   /**
    * A duplicate that has begun its workflow counts as running, even while it waits for a signal or sleeps. It is not
    * replaced, and this item runs after it. Default: true. With false, `replace` deletes such a job.
@@ -116,7 +117,7 @@ export function writeItem(payload: unknown, item: ItemOptions): QueueProduceItem
   if (tenant !== undefined) written.tenant = tenant;
   if (group !== undefined) written.group = group;
   if (item.uniqueKey !== undefined) written.unique_key = item.uniqueKey;
-  if (item.unique !== undefined) written.unique = uniqueText(item.unique);
+  if (item.unique !== undefined) written.unique = uniqueText(fromTemporal("unique", item.unique));
   if (replace !== undefined) written.replace = replace;
   if (item.maxDelayMs !== undefined) written.max_delay = durationText("maxDelayMs", item.maxDelayMs);
   if (item.protectStarted !== undefined) written.protect_started = item.protectStarted;
@@ -124,8 +125,14 @@ export function writeItem(payload: unknown, item: ItemOptions): QueueProduceItem
 }
 
 export function writeTime({ delayMs, at }: ItemOptions): Pick<QueueProduceItem, "delay" | "enqueue_at"> {
-  if (at && !isTime(at)) throw new TypeError("at must be a valid Date");
-  return { delay: optionalDuration("delayMs", delayMs), enqueue_at: at?.toISOString() };
+  return { delay: optionalDuration("delayMs", delayMs), enqueue_at: optionalTime("at", at) };
+}
+
+export function optionalTime(name: string, time: Time | undefined): string | undefined {
+  if (time === undefined || time === null) return undefined;
+  const date = fromTemporal(name, time);
+  if (!isTime(date)) throw new TypeError(`${name} must be a valid Date, Temporal.Instant or Temporal.ZonedDateTime`);
+  return date.toISOString();
 }
 
 /** Also true of the objects of libraries such as Day.js and Moment. */
@@ -141,5 +148,7 @@ export function writeNewItem(item: NewItem): QueueProduceItem {
 function uniqueText(unique: unknown): string | undefined {
   if (unique === undefined || unique === "waiting" || unique === "done") return unique;
   if (typeof unique === "number") return durationText("unique", unique);
-  throw new TypeError(`unique must be 'waiting', 'done' or milliseconds, not ${JSON.stringify(unique)}`);
+  throw new TypeError(
+    `unique must be 'waiting', 'done', milliseconds or a Temporal.Duration, not ${JSON.stringify(unique)}`,
+  );
 }

@@ -1,3 +1,4 @@
+import type { Duration, Time } from "../base/temporal.js";
 import { firstChange } from "../values/loss-check.js";
 import { validate, type StandardSchema } from "../values/type-check.js";
 import { Client } from "./client.js";
@@ -111,7 +112,7 @@ export class Job<R = unknown> {
    * Moves a waiting or delayed job to another time, by default to now. Resolves to false if it moved nothing, as for a job
    * that waits for its parts.
    */
-  async reschedule(time?: { delayMs?: number; at?: Date }): Promise<boolean> {
+  async reschedule(time?: { delayMs?: Duration; at?: Time }): Promise<boolean> {
     const id = this.id || (await this.status()).id;
     return id !== "" && (await this.#client.reschedule(this.queue, [id], time)).skipped.length === 0;
   }

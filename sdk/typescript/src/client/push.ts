@@ -3,6 +3,7 @@ import { createHmac } from "node:crypto";
 import { optionalDuration } from "../base/durations.js";
 import type { Push as Message } from "../base/messages.js";
 import { checkOptions, type OptionNames } from "../base/option-checks.js";
+import type { Duration } from "../base/temporal.js";
 
 /** Where and how the cluster sends the items of a queue. Give either `url` or `prefixes`. */
 export interface Push {
@@ -15,7 +16,7 @@ export interface Push {
   /** HTTP headers for every request, such as `Authorization`. Only with `url`. */
   headers?: Record<string, string>;
   /** The limit for one request. Default: 30 seconds. */
-  timeoutMs?: number;
+  timeoutMs?: Duration;
   /** How many requests run at a time. Default: 32, or 256 with `prefixes`. */
   inFlight?: number;
   format?: "plain" | "cloudevents" | "cloudevents-json";

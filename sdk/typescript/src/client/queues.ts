@@ -1,6 +1,7 @@
 import { optionalDuration, YEAR_MS } from "../base/durations.js";
 import type { QueueBacklog, QueueInfo } from "../base/messages.js";
 import { checkOptions, type OptionNames } from "../base/option-checks.js";
+import type { Duration } from "../base/temporal.js";
 import { writeFlow, type Flow } from "./flow-control.js";
 
 const KEEP_MS_MAX = 10 * YEAR_MS;
@@ -26,13 +27,13 @@ export interface QueueOptions {
    * How long the items of a crashed worker stay leased (SQS: visibility timeout). Handlers can run longer. Default: a
    * minute.
    */
-  leaseTimeoutMs?: number;
+  leaseTimeoutMs?: Duration;
   /** How long an item is kept (SQS: retention period). Default: 30 days. */
-  expireTimeoutMs?: number;
+  expireTimeoutMs?: Duration;
   /** The back-off after the first failure. It doubles with each further one. Default: a second. */
-  retryDelayMs?: number;
+  retryDelayMs?: Duration;
   /** The longest back-off. Default: an hour. */
-  retryDelayMaxMs?: number;
+  retryDelayMaxMs?: Duration;
   /**
    * Replaces all limits and tenant rules. A tenant stays paused unless its rule has `paused: false`. Default: no limits,
    * and equal weights.
@@ -43,7 +44,7 @@ export interface QueueOptions {
   /** Replaces the queue's tags, which are for your own use. */
   tags?: Readonly<Record<string, string>>;
   /** How long completed, dead and cancelled items are kept, with results: up to 3,650 days. Default: not at all. */
-  keepMs?: number;
+  keepMs?: Duration;
   /** The new queue has no workers. Its items are copied to the queues that `subscribe`. */
   topic?: boolean;
   /**

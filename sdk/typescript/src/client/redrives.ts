@@ -1,6 +1,7 @@
 import { optionalDuration } from "../base/durations.js";
 import type * as messages from "../base/messages.js";
 import { checkOptions, type OptionNames } from "../base/option-checks.js";
+import type { Duration } from "../base/temporal.js";
 
 /** Which items of a dead-letter queue to move, and where to. */
 export interface RedriveOptions {
@@ -29,7 +30,7 @@ export interface RedriveOptions {
   /** Resumes the one job in `ids`, and runs this rejected step again with all its attempts. */
   rerunStep?: string;
   /** Only items that have been in the dead-letter queue for this long. */
-  olderThanMs?: number;
+  olderThanMs?: Duration;
   /** The most items to move. Default: all. */
   limit?: number;
   /** Items per second. Default: no limit. */

@@ -4,6 +4,7 @@ import { checkedMs, durationText } from "../base/durations.js";
 import type { QueueItem } from "../base/messages.js";
 import { checkOptions } from "../base/option-checks.js";
 import { readValue } from "../base/parts.js";
+import type { Duration } from "../base/temporal.js";
 import { mayStayUnhandled } from "../base/unhandled-rejections.js";
 
 const WAIT_MS_MIN = 50;
@@ -12,7 +13,7 @@ const WAIT_MS_MAX = 20_000;
 /** How to wait for a result. */
 export interface ResultOptions {
   /** Default: no limit. */
-  timeoutMs?: number;
+  timeoutMs?: Duration;
   /** Gets each new text that the handler reports. */
   onProgress?: (progress: string) => void;
 }

@@ -1,6 +1,7 @@
 import { optionalDuration, parseDuration } from "../base/durations.js";
 import type { Schedule as Message } from "../base/messages.js";
 import { checkOptions, type OptionNames } from "../base/option-checks.js";
+import type { Duration } from "../base/temporal.js";
 import { writeNewItem, type NewItem } from "./items.js";
 
 /** Adds an item at the times of `cron`, or of `everyMs`. */
@@ -10,15 +11,15 @@ export interface Schedule<T = unknown> {
   /** Five fields, such as `0 2 * * *`, or `@hourly`, `@daily` and so on. */
   cron?: string;
   /** A second or more. */
-  everyMs?: number;
+  everyMs?: Duration;
   /** Of `cron`, such as `Europe/Berlin`. Default: UTC. */
   timeZone?: string;
   /** While the last item is not done: add none (the default), let one wait, or add it regardless. */
   overlap?: "skip" | "queue" | "allow";
   /** How late a run may still start after the queue was unavailable. Default: an hour. */
-  catchUpMs?: number;
+  catchUpMs?: Duration;
   /** Each run is delayed by a random time up to this. */
-  jitterMs?: number;
+  jitterMs?: Duration;
   /** True pauses the schedule and false resumes it. By default, an existing schedule stays as it is. */
   paused?: boolean;
   note?: string;

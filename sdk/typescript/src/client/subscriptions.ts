@@ -1,5 +1,7 @@
 import type * as messages from "../base/messages.js";
 import { checkOptions, type OptionNames } from "../base/option-checks.js";
+import type { Time, WithoutTemporal } from "../base/temporal.js";
+import { optionalTime } from "./items.js";
 
 /** Copies the items that a topic, or a queue with `keepMs`, completes into another queue. */
 export interface Subscription {
@@ -10,15 +12,15 @@ export interface Subscription {
   /** Only items of these kinds, where `*` matches any text. Default: all. */
   kinds?: readonly string[];
   /** Only items completed at or after this time. A time in the past replays kept items. Default: now. */
-  since?: Date;
+  since?: Time;
   /** Only items completed before this time. */
-  until?: Date;
+  until?: Time;
   /** Allows a replay across a change of the number of partitions, which can reorder the items of a group. */
   acceptReordering?: boolean;
 }
 
 /** A subscription, and how far it has come. */
-export interface SubscriptionState extends Subscription {
+export interface SubscriptionState extends WithoutTemporal<Subscription> {
   name: string;
   copied: number;
   /** Matching items that were no longer kept when their turn came. */
@@ -40,8 +42,9 @@ const SUBSCRIPTION: OptionNames<Subscription> = {
 
 export function writeSubscription(queue: string, subscription: Subscription): Record<string, unknown> {
   checkOptions("a subscription", subscription, SUBSCRIPTION);
-  const { to, name = to, kinds, since, until } = subscription;
-  const fields = { queue_name: queue, to, name, kinds, since: since?.toISOString(), until: until?.toISOString() };
+  const { to, name = to, kinds } = subscription;
+  const [since, until] = [optionalTime("since", subscription.since), optionalTime("until", subscription.until)];
+  const fields = { queue_name: queue, to, name, kinds, since, until };
   return subscription.acceptReordering ? { ...fields, accept_reordering: true } : fields;
 }
 

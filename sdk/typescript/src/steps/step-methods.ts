@@ -1,5 +1,6 @@
 // The public types of steps, waits, gathers and loops.
 import type { GatherOptions, NextItem } from "../base/outputs.js";
+import type { Duration, Time } from "../base/temporal.js";
 import { Reject } from "../base/verdicts.js";
 import type { Job } from "../client/job.js";
 import type { ValueOptions } from "../values/declared-types.js";
@@ -41,7 +42,7 @@ export interface LoopOptions<S = unknown, R = unknown> extends ValueOptions<S> {
 /** How `waitFor` waits for a signal. */
 export interface WaitOptions<V = unknown> {
   /** Default: no limit. */
-  timeoutMs?: number;
+  timeoutMs?: Duration;
   /** The value after `timeoutMs`. A boolean default admits only signals that are booleans. */
   default?: V;
   /** Checks the signal, which can be any JSON. A signal that does not fit throws a `Reject`. */
@@ -111,9 +112,9 @@ export interface Steps {
   /** The value that `save` stored last, or `fallback`. It also reads a step's value, or throws that step's `Reject`. */
   saved<V>(this: void, name: string, fallback: V): Promise<V | Stored<V>>;
   /** Resolves to true if the signal has arrived, which ends the pause early. You can still receive it with `waitFor`. */
-  pause(this: void, name: string, until: number | Date, options: { signal: string }): Promise<boolean>;
-  /** Waits for so many milliseconds, or until a time, without occupying a worker. */
-  pause(this: void, name: string, until: number | Date): Promise<void>;
+  pause(this: void, name: string, until: Duration | Time, options: { signal: string }): Promise<boolean>;
+  /** Waits for a duration, or until a time, without occupying a worker. */
+  pause(this: void, name: string, until: Duration | Time): Promise<void>;
   /**
    * Waits for a signal without occupying a worker, and resolves to its value. After `timeoutMs`, it resolves to
    * `default`, or throws `TimedOut` if there is no default.
@@ -123,7 +124,7 @@ export interface Steps {
   waitForAny<N extends string>(
     this: void,
     names: readonly N[],
-    options?: { timeoutMs?: number },
+    options?: { timeoutMs?: Duration },
   ): Promise<{ name: N; value: unknown }>;
   /** With a schema, a gather resolves to the schema's output. */
   gather<R, V>(

@@ -3,6 +3,7 @@ import { checkedMs, YEAR_MS } from "../base/durations.js";
 import type { Checkpoint } from "../base/messages.js";
 import { checkOptions } from "../base/option-checks.js";
 import { Wait } from "../base/outputs.js";
+import { fromTemporal, type Duration, type Time } from "../base/temporal.js";
 import { Reject } from "../base/verdicts.js";
 import { checkName } from "../client/node-checks.js";
 import { valueOf } from "../client/stored-checkpoints.js";
@@ -31,12 +32,13 @@ export class Waits {
     return new Wait([...this.#until].slice(0, SIGNALS_MAX), this.#deadline - this.context.links.now());
   }
 
-  async pause(name: string, until: number | Date, options: { signal?: string }): Promise<unknown> {
+  async pause(name: string, until: Duration | Time, options: { signal?: string }): Promise<unknown> {
     const { branches, links, places } = this.context;
     checkOptions("the options of pause", options, { signal: true });
     const { signal } = options;
     if (signal !== undefined) checkName(signal);
-    const ms = types.isDate(until) ? Math.max(until.getTime() - links.now(), 0) : until;
+    const end = fromTemporal("a pause", until);
+    const ms = types.isDate(end) ? Math.max(end.getTime() - links.now(), 0) : end;
     checkedMs("a pause", ms, 0, WAIT_MS_MAX);
     branches.claim(name);
     await this.context.prepare(name);
@@ -69,7 +71,7 @@ export class Waits {
     throw new TimedOut(`the signal '${name}' did not arrive in time`);
   }
 
-  async waitForAny(names: readonly string[], options: { timeoutMs?: number }): Promise<unknown> {
+  async waitForAny(names: readonly string[], options: { timeoutMs?: Duration }): Promise<unknown> {
     checkOptions("the options of waitForAny", options, { timeoutMs: true });
     if (typeof names === "string" || !names?.length) throw new TypeError("waitForAny needs an array of signal names");
     if (names.length > SIGNALS_MAX) throw new RangeError(`waitForAny takes up to ${SIGNALS_MAX} names`);
@@ -122,9 +124,9 @@ export class Waits {
   }
 
   /** Resolves to nothing after the timeout. The node decides between a timeout and a late signal. */
-  async #firstSignal(names: readonly string[], timeoutMs: number | undefined): Promise<Checkpoint | undefined> {
+  async #firstSignal(names: readonly string[], timeout: Duration | undefined): Promise<Checkpoint | undefined> {
     const { records, links } = this.context;
-    if (timeoutMs !== undefined) checkedMs("timeoutMs", timeoutMs, 0, WAIT_MS_MAX);
+    const timeoutMs = timeout === undefined ? undefined : checkedMs("timeoutMs", timeout, 0, WAIT_MS_MAX);
     const first = [...records.signals.values()].find((signal) => names.includes(signal.name) && !signal.timed_out);
     const open = names.filter((name) => !records.signals.has(name));
     if (first || open.length === 0) return first;

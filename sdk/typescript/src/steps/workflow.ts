@@ -1,5 +1,6 @@
 import type { NextItem, Split } from "../base/outputs.js";
 import { ReturnedFailure } from "../base/returned-values.js";
+import type { Duration, Time } from "../base/temporal.js";
 import { warnOnce } from "../base/warnings.js";
 import type { StepContext } from "./attempt-state.js";
 import { runOf } from "./checkpoint-names.js";
@@ -58,7 +59,7 @@ export class Workflow {
       save: (name, value, options = {}) => this.#start(name, () => effects.save(name, value, options)),
       saved: (name: string, fallback: unknown, options: object = {}) =>
         this.#start(name, () => effects.saved(name, fallback, options)),
-      pause: (name: string, until: number | Date, options: object = {}) =>
+      pause: (name: string, until: Duration | Time, options: object = {}) =>
         context.awaits.watchPause(
           name,
           this.#wait(name, () => this.#waits.pause(name, until, options)),
@@ -146,6 +147,6 @@ export class Workflow {
 }
 
 /** The options have not been checked yet. */
-function hasNoTimeout(options: { timeoutMs?: number } | null): boolean {
+function hasNoTimeout(options: { timeoutMs?: Duration } | null): boolean {
   return options?.timeoutMs === undefined;
 }

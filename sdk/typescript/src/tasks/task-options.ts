@@ -2,6 +2,7 @@ import { checkedMs, TIMER_MS_MAX } from "../base/durations.js";
 import { checkOptions, type OptionNames } from "../base/option-checks.js";
 import { returnedError, ReturnedFailure } from "../base/returned-values.js";
 import { checkRules } from "../base/step-rules.js";
+import { withoutTemporal, type Duration, type WithoutTemporal } from "../base/temporal.js";
 import { describe } from "../base/verdicts.js";
 import { warnOnce } from "../base/warnings.js";
 import type { QueueOptions } from "../client/queues.js";
@@ -25,11 +26,11 @@ export interface TaskOptions<P = unknown, R = unknown, PO = P, RO = R> {
   /** The worker rejects the job after so many attempts. It cannot be above the queue's limit, which is the default. */
   maxAttempts?: number;
   /** Replaces the worker's `maxRuntimeMs`. */
-  maxRuntimeMs?: number;
+  maxRuntimeMs?: Duration;
   /** Replaces the queue's back-off. The delay doubles with each attempt, and is up to a tenth shorter at random. */
-  retryDelayMs?: number;
+  retryDelayMs?: Duration;
   /** The longest back-off. Default: that in the options of `Tasks`, or an hour. */
-  retryDelayMaxMs?: number;
+  retryDelayMaxMs?: Duration;
   /**
    * Retries only the errors of these classes, or those for which the function returns true. Any other error rejects the
    * job. `RetryLater`, timeouts and crashes are always retried.
@@ -41,7 +42,7 @@ export interface TaskOptions<P = unknown, R = unknown, PO = P, RO = R> {
    */
   cron?: string | false;
   /** An interval of a second or more, in place of `cron`. */
-  everyMs?: number;
+  everyMs?: Duration;
   /** The payload of the schedule's jobs. Default: `{}`. */
   scheduledPayload?: P & {};
   /** The time zone of `cron`. Default: UTC. */
@@ -49,9 +50,9 @@ export interface TaskOptions<P = unknown, R = unknown, PO = P, RO = R> {
   /** As in `Schedule`. If you omit it, the schedule keeps its value. */
   overlap?: "skip" | "queue" | "allow";
   /** As in `Schedule`. If you omit it, the schedule keeps its value. */
-  catchUpMs?: number;
+  catchUpMs?: Duration;
   /** As in `Schedule`. If you omit it, the schedule keeps its value. */
-  jitterMs?: number;
+  jitterMs?: Duration;
 }
 
 const TASK_OPTIONS: OptionNames<TaskOptions> = {
@@ -120,8 +121,8 @@ export function isPeriodic({ cron = false, everyMs }: TaskOptions): boolean {
   return cron !== false || everyMs !== undefined;
 }
 
-export function taskLimits(options: TaskOptions, queue: QueueOptions): Limits {
-  const { maxAttempts, maxRuntimeMs, retryDelayMs, retryDelayMaxMs } = options;
+export function taskLimits(options: TaskOptions, queue: WithoutTemporal<QueueOptions>): Limits {
+  const { maxAttempts, maxRuntimeMs, retryDelayMs, retryDelayMaxMs } = withoutTemporal(options);
   if (retryDelayMs === undefined && retryDelayMaxMs === undefined) return { maxAttempts, maxRuntimeMs };
   const firstMs = retryDelayMs ?? queue.retryDelayMs ?? RETRY_DELAY_MS;
   const longestMs = retryDelayMaxMs ?? Math.max(firstMs, queue.retryDelayMaxMs ?? RETRY_DELAY_MAX_MS);

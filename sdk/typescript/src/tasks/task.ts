@@ -2,6 +2,7 @@ import type { FailureHandler } from "../base/messages.js";
 import { checkOptions } from "../base/option-checks.js";
 import { Done, Split, type NextItem } from "../base/outputs.js";
 import { checkReturned } from "../base/returned-values.js";
+import { withoutTemporal, type WithoutTemporal } from "../base/temporal.js";
 import { Reject } from "../base/verdicts.js";
 import type { ProduceOptions } from "../client/client.js";
 import { HANDLER_SUFFIX } from "../client/failure-handlers.js";
@@ -92,8 +93,8 @@ export class Task<P, R = unknown, PO = Stored<P>, RO = Stored<R>> {
   }
 
   /** Returns a follow-up or a part. If the schema is asynchronous, only the worker checks the payload. */
-  item(payload: P, options: JobOptions = {}): TypedItem<Stored<R>> {
-    return { ...this.#checkedItem(payload, options), queue: this.queue };
+  item(payload: P, options: JobOptions = {}): WithoutTemporal<TypedItem<Stored<R>>> {
+    return { ...withoutTemporal(this.#checkedItem(payload, options)), queue: this.queue };
   }
 
   /** Returns a row for the outbox, with the checks of `item`. To get the result, pass an `alias` here and to `job`. */

@@ -1,5 +1,6 @@
 import { QueratorError } from "../base/errors.js";
 import { checkOptions } from "../base/option-checks.js";
+import { withoutTemporal, type WithoutTemporal } from "../base/temporal.js";
 import { Client, type ProduceOptions } from "../client/client.js";
 import type { NewItem, Produced } from "../client/items.js";
 import { checkQueueName } from "../client/node-checks.js";
@@ -12,7 +13,7 @@ import { Task } from "./task.js";
 export class Tasks {
   readonly queue: string;
   /** @internal */
-  readonly settings: QueueOptions;
+  readonly settings: WithoutTemporal<QueueOptions>;
   /** @internal Another worker may have the handlers of these tasks. */
   readonly periodicKinds = new Set<string>();
   /** @internal The tasks whose `onFailure` this program has called. */
@@ -31,7 +32,7 @@ export class Tasks {
     checkOptions("the options of Tasks", options, { ...QUEUE_OPTIONS, client: true });
     const { client, ...settings } = options;
     this.queue = queue;
-    this.settings = settings;
+    this.settings = withoutTemporal(settings);
     this.#client = client;
   }
 

@@ -4,6 +4,7 @@ import { checkedMs, parseDuration } from "../base/durations.js";
 import type * as messages from "../base/messages.js";
 import type { QueueProduceItem } from "../base/messages.js";
 import { checkOptions } from "../base/option-checks.js";
+import { withoutTemporal, type WithoutTemporal } from "../base/temporal.js";
 import { Client } from "../client/client.js";
 import type { NewItem } from "../client/items.js";
 import { checkProduce, checkRequest, checkSchedule, demand, Refused } from "../client/node-checks.js";
@@ -25,6 +26,8 @@ type Fields = messages.QueueProduceRequest &
   JobFields &
   messages.QueuesPutRequest &
   messages.Push & { pivot?: string };
+
+type RecordedSchedule = WithoutTemporal<Omit<Schedule, "item">> & { item: WithoutTemporal<NewItem> };
 
 /**
  * Records what its `client` produces, without a network. It refuses the items that a node refuses, honours idempotency
@@ -85,7 +88,7 @@ export class FakeQueue {
     const internals = worker?.[INTERNALS];
     if (!internals) throw new TypeError("run needs a Worker or a TaskWorker, or a BatchWorker");
     await internals.prepare?.(this.client);
-    await new FakeRunner(this.#store, this.client.call.bind(this.client), internals, options).run();
+    await new FakeRunner(this.#store, this.client.call.bind(this.client), internals, withoutTemporal(options)).run();
   }
 
   /** Adds the item of an outbox row, as a node does after your commit. Returns the item's id. */
@@ -99,12 +102,12 @@ export class FakeQueue {
   }
 
   /** What was produced, in order, with payloads as parsed JSON or bytes. It includes jobs that have ended. */
-  items(queue: string): NewItem[] {
+  items(queue: string): WithoutTemporal<NewItem>[] {
     return this.#store.jobs.filter((each) => each.queue === queue).map((each) => recorded(each.item));
   }
 
   /** The schedules that were put and not deleted, by name. */
-  schedules(queue: string): Schedule[] {
+  schedules(queue: string): RecordedSchedule[] {
     return this.#listSchedules(queue).map(recordedSchedule);
   }
 
@@ -221,7 +224,7 @@ function recordedSchedule({
   jitter,
   paused,
   note,
-}: messages.Schedule): Schedule {
+}: messages.Schedule): RecordedSchedule {
   const [everyMs, catchUpMs, jitterMs] = [every, catch_up, jitter].map((text) => text && parseDuration(text));
   const options = Object.entries({ cron, everyMs, timeZone: time_zone, overlap, catchUpMs, jitterMs, paused, note });
   return { name, item: recorded(item), ...Object.fromEntries(options.filter(([, value]) => value !== undefined)) };
@@ -243,7 +246,7 @@ function recorded({
   protect_started,
   attributes,
   ...labels
-}: QueueProduceItem): NewItem {
+}: QueueProduceItem): WithoutTemporal<NewItem> {
   return {
     payload: decode({ data: dataOf({ bytes, utf8 }), encoding }),
     ...labels,

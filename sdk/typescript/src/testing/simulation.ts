@@ -2,6 +2,7 @@ import { Buffer } from "node:buffer";
 import { parseDuration } from "../base/durations.js";
 import type { QueueCheckpointRequest, QueueLeaseItem, QueueProduceItem } from "../base/messages.js";
 import { Gather, verdictOfReturn, Wait, type Output } from "../base/outputs.js";
+import type { Duration, WithoutTemporal } from "../base/temporal.js";
 import { holdMsOf, type Verdict } from "../base/verdicts.js";
 import { checkOutput } from "../client/node-checks.js";
 import type { MakeCall } from "../client/queue-declaration.js";
@@ -29,7 +30,7 @@ export interface FakeRunOptions {
    * all delays, pauses and timeouts pass, and a job that the worker cannot read, or that blocks its group under
    * `strictOrder`, is left for the next run.
    */
-  forMs?: number;
+  forMs?: Duration;
   /** Starts the handler again after each stored step, as if its worker had crashed. That uses no attempt. */
   crashAfterSteps?: boolean;
   /**
@@ -52,7 +53,7 @@ export class FakeRunner {
     private readonly store: FakeStore,
     private readonly call: MakeCall,
     private readonly worker: Internals,
-    private readonly options: FakeRunOptions,
+    private readonly options: WithoutTemporal<FakeRunOptions>,
   ) {}
 
   async run(): Promise<void> {

@@ -1,5 +1,6 @@
 import { checkedMs } from "../base/durations.js";
 import { checkOptions, type OptionNames } from "../base/option-checks.js";
+import type { Duration } from "../base/temporal.js";
 import { checkedTls } from "./tls.js";
 
 /** How a client reaches the nodes. */
@@ -11,7 +12,7 @@ export interface ClientOptions {
    * Default: 60,000, except that a produce fails once no node has accepted a connection for 5 seconds. A timeout that
    * you give applies to that case, too.
    */
-  timeoutMs?: number;
+  timeoutMs?: Duration;
   /** A private certificate authority, a client certificate, or both. */
   tls?: TlsOptions;
   /**
@@ -71,6 +72,6 @@ export function settingsOf(url: string | readonly string[] | undefined, options:
   if (fetch && tls) throw new TypeError("tls has no effect on your own fetch; pass only one of them");
   if (tls && urls.some((each) => /^http:/i.test(each)))
     throw new TypeError("tls needs a url that begins with https://");
-  const failsFast = timeoutMs !== options.timeoutMs;
+  const failsFast = options.timeoutMs === undefined || options.timeoutMs === null;
   return { urls, apiKey, timeoutMs, failsFast, userAgent, fetch, tls: tls && checkedTls(tls) };
 }

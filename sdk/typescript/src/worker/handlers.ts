@@ -2,6 +2,7 @@ import type { QueueLeaseItem } from "../base/messages.js";
 import { Done, Split } from "../base/outputs.js";
 import { checkReturned } from "../base/returned-values.js";
 import { checkRules, type StepRules } from "../base/step-rules.js";
+import type { WithoutTemporal } from "../base/temporal.js";
 import { describe, GiveBack, RetryLater } from "../base/verdicts.js";
 import type { QueueOptions } from "../client/queues.js";
 import { UndecodablePayload, UNKNOWN_KIND_DELAY_MS, UnknownArguments } from "../steps/endings.js";
@@ -32,7 +33,7 @@ export class Route {
   /** @internal */
   declare readonly failureBody?: boolean;
   /** @internal What the task's `Tasks` declares. */
-  declare readonly queueOptions?: QueueOptions;
+  declare readonly queueOptions?: WithoutTemporal<QueueOptions>;
   /** @internal The task has a schema for its result. */
   declare readonly checksResult?: boolean;
   /** @internal The schema of `withSchema`. */

@@ -3,6 +3,7 @@ import { checkedMs, TIMER_MS_MAX } from "../base/durations.js";
 import { QueratorError } from "../base/errors.js";
 import { logTo, type Log, type Warn } from "../base/log.js";
 import { observe, type Operation } from "../base/telemetry.js";
+import type { Duration } from "../base/temporal.js";
 import type { Carrier } from "../base/trace-context.js";
 import type { Counts } from "../base/verdicts.js";
 import type { Ending } from "./handler-runner.js";
@@ -91,7 +92,7 @@ export class Lifecycle {
   }
 
   /** Throws at once for a wrong `graceMs`. Returns nothing if the worker has not begun. */
-  stop(graceMs: number): Promise<void> | undefined {
+  stop(graceMs: Duration): Promise<void> | undefined {
     this.send({ type: "stop", graceMs: checkedMs("graceMs", graceMs, 0, TIMER_MS_MAX) });
     this.#stopping.abort();
     this.health.set("stopping", true);

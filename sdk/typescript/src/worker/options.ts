@@ -4,6 +4,7 @@ import { checkedMs, TIMER_MS_MAX } from "../base/durations.js";
 import type { Logger } from "../base/log.js";
 import { checkOptions, type OptionNames } from "../base/option-checks.js";
 import { STEP_RULES, type StepRules } from "../base/step-rules.js";
+import { withoutTemporal, type Duration } from "../base/temporal.js";
 import { ITEMS_MAX } from "../client/batching.js";
 import { Client } from "../client/client.js";
 import { UNKNOWN_KIND_DELAY_MS } from "../steps/endings.js";
@@ -35,7 +36,7 @@ export interface WorkerOptions extends StepRules {
    */
   maxMemoryPerProcess?: number | string;
   /** A child process is replaced if it takes longer to load its module. Default: 600,000. */
-  startTimeoutMs?: number;
+  startTimeoutMs?: Duration;
   /**
    * How many more items to lease in advance, so that short handlers do not wait for calls: 0 to 1,000. If the process is
    * killed, each of them loses an attempt. By default, the worker prefetches only items that have two more attempts, and only
@@ -43,18 +44,18 @@ export interface WorkerOptions extends StepRules {
    */
   prefetch?: number;
   /** How long handlers may continue after a stop. Default: 25,000. */
-  graceMs?: number;
+  graceMs?: Duration;
   /** A handler that runs longer is cancelled, and its item is retried. A task can set its own limit. Default: none. */
-  maxRuntimeMs?: number;
+  maxRuntimeMs?: Duration;
   /** How long a cancelled handler has to end. Then it is reported as stuck, or its process is killed. Default: 5,000. */
-  cancelGraceMs?: number;
+  cancelGraceMs?: Duration;
   /** Serves `/health/live` and `/health/ready` on this port of all interfaces, or on `"HOST:PORT"`. */
   health?: number | string;
   /**
    * An item whose kind has no handler, or that this code cannot read, is released for so long. It uses no attempt, and so
    * survives a rolling deploy. Default: 30,000.
    */
-  unknownKindDelayMs?: number;
+  unknownKindDelayMs?: Duration;
   /** The outermost comes first. With `processes`, that module must export the middleware. */
   middleware?: readonly Middleware[];
   /** `parent`, the default, continues the producer's trace. `link` starts a new trace that links to it. */
@@ -93,7 +94,8 @@ const CANCEL_GRACE_MS_MAX = 86_400_000;
 
 export function planOf(queues: readonly string[], options: WorkerOptions): Plan {
   checkOptions("the options of a worker", options, WORKER_OPTIONS);
-  const { client = new Client(), graceMs = 25_000, cancelGraceMs = 5000, maxRuntimeMs, trace = "parent" } = options;
+  const { client = new Client(), trace = "parent" } = options;
+  const { graceMs = 25_000, cancelGraceMs = 5000, maxRuntimeMs } = withoutTemporal(options);
   const hasProcesses = options.processes !== undefined;
   const { concurrency = hasProcesses ? availableParallelism() : 10 } = options;
   const names = Array.isArray(queues) ? Array.from<unknown>(queues) : [];
@@ -136,6 +138,6 @@ export function planOf(queues: readonly string[], options: WorkerOptions): Plan 
 }
 
 export function executionSettingsOf({ settings }: Plan, options: WorkerOptions): ExecutionSettings {
-  const { trace, maxRuntimeMs, unknownKindDelayMs = UNKNOWN_KIND_DELAY_MS, stackTraces } = options;
+  const { trace, maxRuntimeMs, unknownKindDelayMs = UNKNOWN_KIND_DELAY_MS, stackTraces } = withoutTemporal(options);
   return { url: settings.urls[0]!, trace, maxRuntimeMs, unknownKindDelayMs, stackTraces: stackTraces !== false };
 }

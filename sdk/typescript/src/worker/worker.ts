@@ -2,6 +2,7 @@ import { setImmediate } from "node:timers";
 import { hasPassed } from "../base/durations.js";
 import { aboutJob, type Warn } from "../base/log.js";
 import { checkOptions } from "../base/option-checks.js";
+import type { Duration } from "../base/temporal.js";
 import type { Carrier } from "../base/trace-context.js";
 import { verbOf, type Counts } from "../base/verdicts.js";
 import { Client } from "../client/client.js";
@@ -146,10 +147,15 @@ export class Worker<T = unknown> {
    * cancelled, and their items are released without counting the attempt. Resolves when all that is done, so a handler
    * must not await it.
    */
-  async stop(graceMs: number = this.#plan.graceMs): Promise<void> {
+  async stop(graceMs: Duration = this.#plan.graceMs): Promise<void> {
     const stopped = this.#life.stop(graceMs);
     this.#pool?.drain();
     await stopped;
+  }
+
+  /** Calls `stop` at the end of an `await using`. */
+  async [Symbol.asyncDispose](): Promise<void> {
+    await this.stop();
   }
 
   #check(): void {

@@ -23,13 +23,15 @@ bothTest("a job is found, moved and cancelled by its alias", async ({ client, ta
   );
 });
 
-bothTest("reschedule refuses a Temporal object instead of running the job at once", async ({ tasks }) => {
+bothTest("reschedule refuses a misplaced Temporal object instead of running the job at once", async ({ tasks }) => {
   const job = await tasks.task("report").enqueue({}, { delayMs: 3_600_000 });
   const later = Temporal.Now.zonedDateTimeISO().add({ hours: 2 });
 
   for (const time of [later, later.toInstant(), later.toPlainDate(), Temporal.Duration.from({ hours: 2 })]) {
     await assert.rejects(job.reschedule(time), /pass the time as/);
-    await assert.rejects(job.reschedule({ at: time }), /at must be a valid Date/);
+  }
+  for (const at of [later.toPlainDate(), later.toPlainDateTime(), Temporal.Duration.from({ hours: 2 })]) {
+    await assert.rejects(job.reschedule({ at }), /at must be a valid Date/);
   }
 
   assert.equal((await job.status()).state, "scheduled");

@@ -195,3 +195,20 @@ new BatchWorker("clicks", () => {}, { batchSize: 10, prefetch: 10 });
 new BatchWorker("clicks", (item: Item) => item.id, { batchSize: 10 });
 // @ts-expect-error Only the items of a batch can be marked.
 new Worker("clicks", (item) => void item.fail);
+
+// Temporal values go in, and numbers and dates come out.
+{
+  const [hour, now] = [Temporal.Duration.from({ hours: 1 }), Temporal.Now.zonedDateTimeISO()];
+  const fake = new FakeQueue();
+  await using client = fake.client;
+  await using worker = new Worker("q", (item) => item.pause("p", now.toInstant()), { client, graceMs: hour });
+  await client.produce("q", 1, { at: now, unique: hour });
+  await fake.run(worker, { forMs: hour });
+  has<Date | undefined>()(fake.items("q")[0].at);
+  has<number | undefined>()(tidy.item({}, { delayMs: hour }).delayMs);
+  has<number | undefined>()((await client.getFlow("q")).patienceMs);
+  // @ts-expect-error It has no time zone.
+  await client.produce("q", 1, { at: now.toPlainDateTime() });
+  // @ts-expect-error It is no duration.
+  await client.produce("q", 1, { delayMs: now });
+}

@@ -1,4 +1,5 @@
 import { checkOptions } from "../../base/option-checks.js";
+import { withoutTemporal, type Duration } from "../../base/temporal.js";
 import { ITEMS_MAX } from "../../client/batching.js";
 import type { Schema } from "../handlers.js";
 import type { Plan } from "../loop-protocol.js";
@@ -17,7 +18,7 @@ export interface BatchWorkerOptions<T = unknown> extends Omit<WorkerOptions, Sin
   /** The most items in a batch: 1 to 1,000. A batch is also full at 16 MiB of payloads. */
   batchSize: number;
   /** How long a batch waits for more items after its first one: up to five minutes. The default of 0 takes what is there. */
-  batchWaitMs?: number;
+  batchWaitMs?: Duration;
   /** Checks each payload, as `withSchema` does. An item that does not fit fails alone, and no handler gets it. */
   schema?: Schema<T>;
 }
@@ -30,7 +31,7 @@ export function batchPlanOf(queues: readonly string[], options: BatchWorkerOptio
     batchWaitMs: true,
     schema: true,
   });
-  const { batchSize: size, batchWaitMs: waitMs = 0, ...others } = options;
+  const { batchSize: size, batchWaitMs: waitMs = 0, ...others } = withoutTemporal(options);
   if (!Number.isInteger(size) || size < 1 || size > ITEMS_MAX) {
     throw new RangeError(`batchSize must be from 1 to ${ITEMS_MAX}, not ${size}`);
   }

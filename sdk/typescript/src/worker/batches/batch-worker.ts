@@ -1,6 +1,7 @@
 import { setImmediate } from "node:timers";
 import { hasPassed } from "../../base/durations.js";
 import { checkOptions } from "../../base/option-checks.js";
+import type { Duration } from "../../base/temporal.js";
 import type { Counts } from "../../base/verdicts.js";
 import type { ExecutionSettings } from "../handler-runner.js";
 import { isHandler, Router, type Route, type Schema } from "../handlers.js";
@@ -96,8 +97,13 @@ export class BatchWorker<T = unknown> {
    * Takes no more items, and starts the batches that are still filling. Handlers have `graceMs` to finish. Then they are
    * cancelled, and the items without an outcome are released. Resolves when all that is done, so a handler must not await it.
    */
-  async stop(graceMs: number = this.#plan.graceMs): Promise<void> {
+  async stop(graceMs: Duration = this.#plan.graceMs): Promise<void> {
     await this.#life.stop(graceMs);
+  }
+
+  /** Calls `stop` at the end of an `await using`. */
+  async [Symbol.asyncDispose](): Promise<void> {
+    await this.stop();
   }
 
   /** Kinds that have the same handler and schema get the same route, and so share their batches. */
