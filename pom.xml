@@ -101,7 +101,7 @@
     <jackson.version>3.3.1</jackson.version>
     <jackson2.version>2.23.1</jackson2.version>
     <jmh.version>1.37</jmh.version>
-    <jobrunr.version>8.3.1</jobrunr.version>
+    <jobrunr.version>9.1.1</jobrunr.version>
     <jspecify.version>1.0.1</jspecify.version>
     <junit.version>6.1.3</junit.version>
     <lit-html.version>3.3.2</lit-html.version>
