@@ -111,7 +111,7 @@ def _locked(name: str) -> Iterator[None]:
 def _is_built(package: Path) -> bool:
     """Whether the last file that the TypeScript build writes is newer than all that it reads."""
     last = package / "dist/cjs/package.json"
-    inputs = [*package.glob("src/**/*"), *package.glob("tools/*"), *package.glob("*.json")]
+    inputs = [*package.glob("src/**/*"), *package.glob("tools/*"), *package.glob("*.js*")]
     return (
         (package / "node_modules").exists()
         and last.exists()

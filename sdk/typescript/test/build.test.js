@@ -18,17 +18,17 @@ function build(t, files) {
     mkdirSync(dirname(join(cwd, file)), { recursive: true });
     writeFileSync(join(cwd, file), text);
   }
-  execFileSync(process.execPath, [join(SDK, "tools/build-commonjs.js")], { cwd });
+  execFileSync(process.execPath, [join(SDK, "tools/remove-stale-output.js")], { cwd });
   return join(cwd, "dist");
 }
 
 test("the build removes the output of a source that has moved", (t) => {
-  const stale = ["dist/a.js", "dist/a.d.ts", "dist/old/a.js", "dist/new/b.js", "dist/cjs/a.js"];
-  const files = ["src/new/a.ts", "dist/new/a.js", "dist/new/a.d.ts", ...stale];
+  const stale = ["dist/a.js", "dist/cjs/a.d.ts", "dist/old/a.js", "dist/new/b.js", "dist/cjs/a.js"];
+  const files = ["src/new/a.ts", "dist/new/a.js", "dist/cjs/new/a.js", "dist/cjs/new/a.d.ts", ...stale];
 
   const dist = build(t, Object.fromEntries(files.map((file) => [file, ""])));
 
-  assert.deepEqual(modulesIn(dist).sort(), ["cjs/new/a.d.ts", "cjs/new/a.js", "new/a.d.ts", "new/a.js"]);
+  assert.deepEqual(modulesIn(dist).sort(), ["cjs/new/a.d.ts", "cjs/new/a.js", "new/a.js"]);
 });
 
 test("the CommonJS form can still import a user's ES module", () => {

@@ -1,7 +1,7 @@
 // Prints the reference from the doc comments: npm run build && node tools/reference.js > REFERENCE.md
 import ts from "typescript";
 
-const modules = { querator: "dist/index.d.ts", "querator/testing": "dist/testing.d.ts" };
+const modules = { querator: "dist/cjs/index.d.ts", "querator/testing": "dist/cjs/testing.d.ts" };
 const program = ts.createProgram(Object.values(modules), { module: ts.ModuleKind.NodeNext, noLib: true, types: [] });
 const checker = program.getTypeChecker();
 

@@ -40,7 +40,8 @@ async function load(url: string): Promise<unknown> {
     }
   }
   try {
-    return await import(url);
+    // With a second argument, the CommonJS build keeps this `import`, which an ES module needs.
+    return await import(url, {});
   } catch (cause) {
     if (!NEEDS_COMPILER.includes(codeOf(cause) ?? "")) throw cause;
     throw new TypeError(
