@@ -261,7 +261,7 @@ export function attempt<R>(read: () => R): R | undefined {
   }
 }
 
-/** For how long a verdict holds the deliveries of its partition. */
+/** @internal For how long a verdict holds the deliveries of its partition. */
 export function holdMsOf({ hold, delayMs = 0, holdMs = delayMs }: Verdict): number {
   return hold ? Math.min(Math.max(holdMs, HOLD_MS_MIN), HOLD_MS_MAX) : 0;
 }
