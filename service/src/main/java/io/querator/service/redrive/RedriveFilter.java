@@ -1,6 +1,7 @@
 package io.querator.service.redrive;
 
 import io.querator.queue.ItemId;
+import io.querator.queue.PartitionStats;
 import io.querator.queue.chain.RedriveArrivals;
 import io.querator.queue.transfer.TransferTarget;
 import io.querator.service.AdmissionRules;
@@ -17,6 +18,7 @@ import io.querator.storage.catalog.Redrive;
 import io.querator.storage.catalog.Redrive.Kept;
 import io.querator.storage.item.ItemChain;
 import io.querator.storage.item.ItemExtra;
+import io.querator.storage.item.ItemHead;
 import io.querator.storage.item.StoredItem;
 import io.querator.storage.job.JobRules;
 import io.querator.storage.state.redrive.JobHistory;
@@ -28,11 +30,13 @@ import org.jspecify.annotations.Nullable;
 /// Decides which items of a dead-letter queue a redrive sends, and to which queues. Thread-safe.
 ///
 /// @param deadQueue the name of the dead-letter queue
+/// @param source the partition of that queue whose items are examined
 record RedriveFilter(
     Queues queues,
     AdmissionRules admission,
     InstantSource clock,
     String deadQueue,
+    PartitionSlot source,
     Redrive redrive) {
   /// What the redrive does with an item.
   sealed interface Fate {
@@ -55,7 +59,7 @@ record RedriveFilter(
 
   /// Returns the rows of a partition that may be selected. Items that are named by id are read
   /// directly.
-  Selection rows(PartitionKey partition) {
+  Selection rows() {
     Set<String> ids = redrive.selection().ids();
     return ids == null
         ? new Selection(ItemReader.Kind.READY, null, false)
@@ -63,7 +67,7 @@ record RedriveFilter(
             ItemReader.Kind.READY,
             ids.stream()
                 .map(ItemId::parse)
-                .filter(id -> id.partition().equals(partition))
+                .filter(id -> id.partition().equals(source.key()))
                 .toList());
   }
 
@@ -73,7 +77,17 @@ record RedriveFilter(
     boolean named =
         redrive.selection().ids() != null
             && redrive.selection().cameBefore().equals(redrive.startedAt());
-    return named || redrive.selection().isOld(listed.item());
+    return named || arrival(listed.item().head()) <= Micros.of(redrive.selection().cameBefore());
+  }
+
+  /// Returns when an item arrived, by this node's clock. Its creation time is too late if it was
+  /// produced through a node whose clock is ahead. Its placement is timed by the database's clock,
+  /// but is too late if a consumer of the dead-letter queue has retried the item.
+  private long arrival(ItemHead head) {
+    PartitionStats stats = source.stats();
+    return stats != null && stats.status() == PartitionStats.Status.SERVING
+        ? Math.min(head.createdAt(), head.placedAt() - stats.clockOffset())
+        : head.createdAt();
   }
 
   Fate of(ListedItem listed) {

@@ -94,7 +94,7 @@ final class RedriveSearch {
   @Nullable Found next(int max, Set<String> unavailable, long deadline) {
     Scan scan = new Scan(max, unavailable);
     Outcome<Boolean> read =
-        items.list(queue, slot, filter.rows(slot.key()), place.last(), deadline, scan::take);
+        items.list(queue, slot, filter.rows(), place.last(), deadline, scan::take);
     handlers.finish();
     return read instanceof Outcome.Done<Boolean> ? new Found(scan.batch, scan.place()) : null;
   }

@@ -59,7 +59,7 @@ public record Redrives(
   public Job start(ServedQueue queue, PartitionSlot slot) {
     Redrive redrive = requireNonNull(queue.record().definition().redrive());
     RedriveFilter filter =
-        new RedriveFilter(queues, admission, clock.calendar(), queue.name(), redrive);
+        new RedriveFilter(queues, admission, clock.calendar(), queue.name(), slot, redrive);
     RedriveSearch search =
         new RedriveSearch(queue, slot, filter, items, new HandlerCheck(queues, jobs, clock));
     return new RedriveRun(queue, slot, redrive, search, records, clock);
@@ -81,7 +81,7 @@ public record Redrives(
   public Outcome<RedriveCounts> count(
       ServedQueue queue, PartitionSlot slot, Redrive redrive, boolean byCause) {
     RedriveFilter filter =
-        new RedriveFilter(queues, admission, clock.calendar(), queue.name(), redrive);
+        new RedriveFilter(queues, admission, clock.calendar(), queue.name(), slot, redrive);
     RedriveCounts.Counter counter = new RedriveCounts.Counter(byCause);
     long end = Micros.of(clock.instant().plus(COUNTING));
     HandlerCheck handlers = new HandlerCheck(queues, jobs, clock);
@@ -89,7 +89,7 @@ public record Redrives(
         items.list(
             queue,
             slot,
-            filter.rows(slot.key()),
+            filter.rows(),
             null,
             end,
             item -> {

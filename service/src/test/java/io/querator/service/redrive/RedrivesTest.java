@@ -212,6 +212,22 @@ class RedrivesTest {
   }
 
   @Test
+  void countsAndSendsAnItemThatCameThroughANodeWhoseClockIsAhead() {
+    ServedQueue dead = service.find("dead");
+    PartitionSlot slot = dead.partitions().getFirst();
+    long ahead = Micros.of(Instant.now().plus(Duration.ofHours(1)));
+    Produce produce = new Produce(TestService.items(null, "a").newItems(), ahead, null);
+    assertThat(slot.call(produce, service.soon())).isInstanceOf(Outcome.Done.class);
+    Redrive redrive = redrive("orders", null, 0, 0);
+
+    assertThat(service.node.redrives().count(dead, slot, redrive, false))
+        .isEqualTo(
+            new Outcome.Done<>(
+                new RedriveCounts(Map.of(new RedriveCounts.Group("", ""), 1), 1, Kept.NONE, true)));
+    assertThat(ended(redrive).moved()).isOne();
+  }
+
+  @Test
   void leavesWhatDiesAgain() {
     deadLetter("orders", "", "a");
     Redrive redrive = redrive("", null, 0, 0);

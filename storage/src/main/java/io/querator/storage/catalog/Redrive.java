@@ -7,7 +7,6 @@ import com.fasterxml.jackson.annotation.JsonProperty;
 import com.fasterxml.jackson.annotation.JsonSetter;
 import com.fasterxml.jackson.annotation.JsonUnwrapped;
 import com.fasterxml.jackson.annotation.Nulls;
-import io.querator.storage.Micros;
 import io.querator.storage.item.ErrorCause;
 import io.querator.storage.item.ItemChain;
 import io.querator.storage.item.StoredItem;
@@ -128,10 +127,6 @@ public record Redrive(
       return chain.part() != null
           && chain.parent() != null
           && chain.parent().origin().equals(parent);
-    }
-
-    public boolean isOld(StoredItem item) {
-      return item.head().createdAt() <= Micros.of(cameBefore);
     }
   }
 
