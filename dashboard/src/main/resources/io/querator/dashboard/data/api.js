@@ -4,6 +4,8 @@
 const KEY = 'querator.key';
 /** Longer than any call of these pages may take. */
 const PATIENCE_MILLIS = 75_000;
+/** Clocks that differ by at most this much agree. */
+const TOLERANCE_MILLIS = 2000;
 
 /** What a call is refused with. */
 export class Refusal extends Error {
@@ -39,6 +41,18 @@ export const key = {
 /** @param {string} path below the address of this page, which may have a prefix */
 export const address = path => new URL(path, document.baseURI).href.split('#')[0];
 
+/** The node's clock minus the browser's, or 0 if they agree. */
+let clockOffset = 0;
+
+/** The current time for requests, which is right even if the browser's clock is wrong. */
+export const nodeTime = () => new Date(Date.now() + clockOffset);
+
+/** The header `Date` is rounded down to a second, so the end of that second is used. @param {Response} answer @param {number} sentAt */
+function compareClocks(answer, sentAt) {
+  const date = Date.parse(answer.headers.get('Date') ?? '') + 1000;
+  clockOffset = date < sentAt - TOLERANCE_MILLIS || date > Date.now() + TOLERANCE_MILLIS ? date - Date.now() : 0;
+}
+
 /**
  * @param {string} path
  * @param {RequestInit} init
@@ -50,10 +64,12 @@ async function send(path, init) {
     headers.set('Authorization', `Bearer ${key.get()}`);
   }
   const signal = AbortSignal.any([AbortSignal.timeout(PATIENCE_MILLIS), ...(init.signal ? [init.signal] : [])]);
+  const sentAt = Date.now();
   let answer;
   let text;
   try {
     answer = await fetch(address(path), { ...init, headers, signal, cache: 'no-store' });
+    compareClocks(answer, sentAt);
     text = await answer.text();
   } catch (problem) {
     throw init.signal?.aborted ? problem : new Refusal(0, 'The node does not answer.', {});

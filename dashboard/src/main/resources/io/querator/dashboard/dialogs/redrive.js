@@ -54,6 +54,7 @@ async function follow(request) {
 
 /** Runs redrives in turn, because a dead-letter queue allows only one at a time, and returns their outcome. @param {Request[]} requests */
 export async function runRedrives(requests) {
+  const confirmed = requests.reduce((sum, request) => sum + (request.max ?? 0), 0);
   let moved = 0;
   const left = [];
   for (const request of requests) {
@@ -67,7 +68,7 @@ export async function runRedrives(requests) {
       return `The redrive was stopped after ${count(moved, 'item')}`;
     }
   }
-  const done = `${count(moved, 'item')} redriven`;
+  const done = moved < confirmed ? `${number(moved)} of ${count(confirmed, 'item')} redriven` : `${count(moved, 'item')} redriven`;
   return left.length > 0 ? report(done, html`<div class="all trial"><ul>${left}</ul></div>`) : done;
 }
 

@@ -1,7 +1,7 @@
 // @ts-check
 // Which queues get copies of the items that this queue completes?
 import { html, nothing } from '../lit-html.js';
-import { call } from '../data/api.js';
+import { call, nodeTime } from '../data/api.js';
 import { ask, field, text, tick } from '../dialogs/dialog.js';
 import { count, duration, number, rate, span } from './format.js';
 import { atLeast, figure } from './widgets.js';
@@ -18,7 +18,7 @@ export const keeps = ({ keep = '0s' }) => keep !== '0s';
 function replay({ queue_name: queue, keep = '' }) {
   const values = { to: '', hours: '24', kinds: '' };
   const order = { any: false };
-  const now = new Date();
+  const now = nodeTime();
   const since = () => new Date(now.getTime() - Number(values.hours) * 3_600_000).toJSON();
   const request = () => ({ queue_name: queue, name: `replay-${now.getTime()}`, to: values.to.trim(), kinds: values.kinds.split(/[ ,]+/).filter(Boolean), since: since(), until: now.toJSON(), accept_reordering: order.any || undefined });
   ask({

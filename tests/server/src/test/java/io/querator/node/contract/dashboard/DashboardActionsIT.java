@@ -32,6 +32,7 @@ import io.querator.node.contract.TestServer;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.Collections;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -243,6 +244,43 @@ final class DashboardActionsIT extends DashboardWorkflows {
     assertThat(queue(queue).items())
         .extracting(StorageItem::getReference)
         .containsExactly("confirmed", "confirmed", "confirmed", "confirmed");
+  }
+
+  @Test
+  void saysThatARedriveMovedFewerItemsThanWereConfirmed() {
+    String queue = calls.queue();
+    kill(queue, 4, "");
+    tab.open("#/dead/" + queue + "-dead");
+    tab.press("Redrive all");
+    tab.awaitText("4 would be moved");
+
+    complete(queue + "-dead", 1);
+    tab.confirm();
+
+    awaitNote("3 of 4 items redriven");
+    assertThat(queue(queue).total()).isEqualTo(3);
+  }
+
+  @ParameterizedTest
+  @ValueSource(ints = {-2, 2})
+  void replaysTheLastHourAlthoughTheBrowsersClockIsWrong(int hours) {
+    String queue = calls.keeping();
+    String copies = calls.queue();
+    produce(queue, 3, to("", ""));
+    complete(queue, 3);
+    try (Page other = browser.newPage()) {
+      other.clock().setFixedTime(Instant.now().plus(Duration.ofHours(hours)).toEpochMilli());
+      DashboardTab skewed = new DashboardTab(other);
+      skewed.load(server.uri());
+      skewed.open("#/queue/" + queue);
+
+      skewed.press("Replay");
+      skewed.fill("to", copies);
+      skewed.fill("hours", "1");
+      skewed.confirm();
+    }
+
+    await().atMost(PATIENCE).until(() -> queue(copies).total() == 3);
   }
 
   @Test
