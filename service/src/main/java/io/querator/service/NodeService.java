@@ -34,6 +34,7 @@ import io.querator.service.job.JobLocator;
 import io.querator.service.join.JoinWatch;
 import io.querator.service.lease.ForwardedLeases;
 import io.querator.service.lease.GiveBacks;
+import io.querator.service.lease.LeasePeers.Answer;
 import io.querator.service.lease.ReadyHints;
 import io.querator.service.lease.WaitingCall;
 import io.querator.service.lease.WaitingClients;
@@ -42,6 +43,7 @@ import io.querator.service.ownership.DatabaseFailovers;
 import io.querator.service.ownership.DividedLimits;
 import io.querator.service.ownership.HistoryLosses;
 import io.querator.service.ownership.Membership;
+import io.querator.service.ownership.NodePeers;
 import io.querator.service.ownership.OwnerTask;
 import io.querator.service.ownership.OwnerTasks;
 import io.querator.service.ownership.PartitionOpener;
@@ -53,8 +55,6 @@ import io.querator.service.relocation.Relocations;
 import io.querator.service.routing.PartitionLoad;
 import io.querator.service.routing.PartitionRouter;
 import io.querator.service.routing.PartitionSlot;
-import io.querator.service.routing.Peers;
-import io.querator.service.routing.Peers.Answer;
 import io.querator.service.stats.ClockWatch;
 import io.querator.service.stats.ClusterFindings;
 import io.querator.service.stats.ClusterStats;
@@ -141,7 +141,7 @@ public final class NodeService implements AutoCloseable {
   private final SlowStorages slow = new SlowStorages();
   private final Findings findings = new Findings();
   private final ClusterAssignment assignment;
-  private final Peers peers;
+  private final NodePeers peers;
   private final PartitionRouter router;
   private final OwnerTasks ownerTasks;
   private final WaitingClients clients;
@@ -277,6 +277,7 @@ public final class NodeService implements AutoCloseable {
             thread,
             queues,
             assignment,
+            peers,
             peers,
             clients,
             hints,
@@ -579,7 +580,7 @@ public final class NodeService implements AutoCloseable {
     ownerTasks.schedule(task);
   }
 
-  public Peers peers() {
+  public NodePeers peers() {
     return peers;
   }
 

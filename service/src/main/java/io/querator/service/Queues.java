@@ -3,6 +3,7 @@ package io.querator.service;
 import static java.util.Objects.requireNonNull;
 
 import io.querator.service.catalog.DamagedDefinitions;
+import io.querator.service.lease.LeasedQueue;
 import io.querator.storage.catalog.DeadLetterRule;
 import io.querator.storage.catalog.PartitionRecord;
 import io.querator.storage.catalog.QueueDefinition;
@@ -27,7 +28,7 @@ import org.jspecify.annotations.Nullable;
 
 /// This node's in-memory registry of all queues in the catalogue. Any thread may read it, but only
 /// the [ServiceThread] changes it.
-public final class Queues {
+public final class Queues implements LeasedQueue.Lookup {
   /// Orders names by their UTF-8 bytes. This differs from [String#compareTo], which compares UTF-16
   /// code units.
   public static final Comparator<String> BY_NAME =
@@ -70,7 +71,7 @@ public final class Queues {
     return loaded;
   }
 
-  /// Returns the queue with this name, or null if there is none.
+  @Override
   public @Nullable ServedQueue find(String name) {
     return byName.get(name);
   }

@@ -20,8 +20,10 @@ import io.querator.queue.waiting.Waiter;
 import io.querator.queue.waiting.WaitingRoom;
 import io.querator.service.lease.LeaseCalls;
 import io.querator.service.lease.LeaseCalls.OtherNodes;
+import io.querator.service.lease.LeasePeers.Hinted;
 import io.querator.service.lease.LeaseResult;
 import io.querator.service.lease.LeaseWait;
+import io.querator.service.lease.LeasedQueue;
 import io.querator.service.lease.NextResult;
 import io.querator.service.produce.AffinityCalls;
 import io.querator.service.produce.ProduceCalls;
@@ -29,8 +31,8 @@ import io.querator.service.produce.ProduceCalls.Forwarder;
 import io.querator.service.routing.PartitionRouter;
 import io.querator.service.routing.PartitionSelector;
 import io.querator.service.routing.PartitionSlot;
-import io.querator.service.routing.Peers.Hinted;
 import io.querator.service.routing.Placed;
+import io.querator.service.routing.QueueView;
 import io.querator.service.routing.TenantSelector;
 import io.querator.service.stats.KnownPartitions;
 import io.querator.service.stats.PartitionsReader;
@@ -69,7 +71,7 @@ import org.jspecify.annotations.Nullable;
 /// until the result is known. All deadlines are microseconds since 1970. Any thread may call these
 /// methods, but only the [ServiceThread] changes the definition and the set of slots. A queue that
 /// is deleted and created again gets a new instance.
-public final class ServedQueue {
+public final class ServedQueue implements LeasedQueue {
   private final Queues queues;
   private final NodeClock clock;
   private final LeaseCalls leases;
@@ -83,46 +85,8 @@ public final class ServedQueue {
   private final AtomicInteger followUps = new AtomicInteger();
   private final WorkCounts work = new WorkCounts();
   private final PartitionsReader partitions;
-  private volatile View view;
+  private volatile QueueView view;
   private volatile @Nullable Reason closed;
-
-  /// An immutable snapshot of the queue's definition and its slots, which are sorted by index.
-  ///
-  /// @param relocating whether any partition is being moved to another storage
-  /// @param repartitionedAt when the number of partitions last changed. This is the later of the
-  ///   time in the record and the time when this node learned of the change, because the clock of
-  ///   the node that wrote the record may be behind
-  public record View(
-      QueueRecord record,
-      QueueSettings settings,
-      List<PartitionSlot> slots,
-      boolean relocating,
-      Instant repartitionedAt) {
-    public static View of(QueueRecord record, QueueSettings settings, List<PartitionSlot> slots) {
-      return of(record, settings, slots, record.repartitionedAt());
-    }
-
-    /// Returns the view that replaces this view when the record changes at `now`.
-    View next(QueueRecord changed, QueueSettings settings, List<PartitionSlot> slots, Instant now) {
-      Instant written = changed.repartitionedAt();
-      Instant latest = written.isAfter(now) ? written : now;
-      return of(
-          changed,
-          settings,
-          slots,
-          written.equals(record.repartitionedAt()) ? repartitionedAt : latest);
-    }
-
-    private static View of(
-        QueueRecord record,
-        QueueSettings settings,
-        List<PartitionSlot> slots,
-        Instant repartitionedAt) {
-      boolean relocating =
-          record.partitions().stream().anyMatch(partition -> partition.relocation() != null);
-      return new View(record, settings, List.copyOf(slots), relocating, repartitionedAt);
-    }
-  }
 
   /// @param waitersMax how many lease requests may wait on this node
   /// @param keyedAt the latest time at which the partitions may have received an idempotency key
@@ -141,7 +105,7 @@ public final class ServedQueue {
             .map(partition -> new PartitionSlot(record.name(), partition, clock, this::changed))
             .toList();
     slots.forEach(slot -> slot.keyedAt(keyedAt));
-    view = View.of(record, settingsOf(record), slots);
+    view = QueueView.of(record, settingsOf(record), slots);
     selector =
         new PartitionSelector(
             () -> Micros.of(clock.calendar().instant()) - view.settings().flow().patienceMicros(),
@@ -192,6 +156,7 @@ public final class ServedQueue {
             && (isDeadQueue || definition.expireTimeout().equals(DeadLetterRule.NO_EXPIRY)));
   }
 
+  @Override
   public String name() {
     return view.record().name();
   }
@@ -201,7 +166,7 @@ public final class ServedQueue {
     return view.record();
   }
 
-  public View view() {
+  public QueueView view() {
     return view;
   }
 
@@ -315,7 +280,7 @@ public final class ServedQueue {
         .toList();
   }
 
-  /// See [PartitionSelector#forHint].
+  @Override
   public @Nullable PartitionSlot partitionForHint() {
     return selector.forHint(view.slots(), room().hasTenants());
   }
@@ -390,13 +355,13 @@ public final class ServedQueue {
         : counted(completing, () -> leases.next(slot, command, waits, deadline));
   }
 
-  /// See [LeaseCalls#giveBack].
+  @Override
   public void giveBack(GiveBack lease) {
     leases.giveBack(lease);
   }
 
-  /// See [io.querator.service.lease.WaiterRegistrations#yields].
-  boolean yields(String client, long begun) {
+  @Override
+  public boolean yields(String client, long begun) {
     return leases.yields(client, begun);
   }
 
@@ -486,7 +451,7 @@ public final class ServedQueue {
 
   /// Applies a new definition, and returns what the caller has to open, close or reconfigure.
   public Change follow(QueueRecord record) {
-    View before = view;
+    QueueView before = view;
     Map<PartitionKey, PartitionSlot> existing = new HashMap<>();
     before.slots().forEach(slot -> existing.put(slot.key(), slot));
     List<PartitionSlot> slots = new ArrayList<>();

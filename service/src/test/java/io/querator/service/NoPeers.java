@@ -16,8 +16,8 @@ import io.querator.service.job.JobQuery;
 import io.querator.service.join.PartSearch;
 import io.querator.service.lease.ForwardedLeases;
 import io.querator.service.lease.WaitingCall;
+import io.querator.service.ownership.NodePeers;
 import io.querator.service.routing.PartitionSlot;
-import io.querator.service.routing.Peers;
 import io.querator.service.stats.NodeReport;
 import io.querator.service.stats.QueueActivity;
 import io.querator.service.stats.QueueStats;
@@ -32,7 +32,7 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 
 /// There are no other nodes.
-public final class NoPeers implements Peers {
+public final class NoPeers implements NodePeers {
   @Override
   public List<NodeId> others() {
     return List.of();

@@ -1,12 +1,12 @@
 package io.querator.service;
 
-import io.querator.service.routing.Peers;
+import io.querator.service.ownership.NodePeers;
 import java.lang.reflect.Proxy;
 import java.util.Map;
 
 /// Other nodes that say what a test has them say, and else what [NoPeers] does.
 public final class ScriptedPeers {
-  private static final Peers NONE = new NoPeers();
+  private static final NodePeers NONE = new NoPeers();
 
   private ScriptedPeers() {}
 
@@ -17,11 +17,11 @@ public final class ScriptedPeers {
   }
 
   /// @param script what is said, by the method's name
-  public static Peers of(Map<String, Line> script) {
-    return (Peers)
+  public static NodePeers of(Map<String, Line> script) {
+    return (NodePeers)
         Proxy.newProxyInstance(
-            Peers.class.getClassLoader(),
-            new Class<?>[] {Peers.class},
+            NodePeers.class.getClassLoader(),
+            new Class<?>[] {NodePeers.class},
             (_, method, arguments) -> {
               Line line = script.get(method.getName());
               return line == null ? method.invoke(NONE, arguments) : line.say(arguments);

@@ -11,6 +11,7 @@ import io.querator.client.message.PartitionInfo;
 import io.querator.client.message.QueueInfo;
 import io.querator.client.message.QueuePaused;
 import io.querator.service.ServedQueue;
+import io.querator.service.routing.QueueView;
 import io.querator.storage.catalog.PartitionRecord;
 import io.querator.storage.catalog.QueueDefinition;
 import io.querator.storage.catalog.QueueDefinition.Pause;
@@ -26,7 +27,7 @@ public final class QueueInfos {
     return of(queue.view(), access);
   }
 
-  static QueueInfo of(ServedQueue.View view, CallAccess access) {
+  static QueueInfo of(QueueView view, CallAccess access) {
     QueueRecord record = view.record();
     QueueInfo info =
         of(record).toBuilder()

@@ -7,6 +7,7 @@ import io.querator.service.ServedQueue;
 import io.querator.service.Storages;
 import io.querator.service.relocation.PartitionMoves;
 import io.querator.service.relocation.RebalancePlan;
+import io.querator.service.routing.QueueView;
 import io.querator.storage.catalog.PartitionRecord;
 import java.util.List;
 import java.util.function.BooleanSupplier;
@@ -43,7 +44,7 @@ public record QueuePlacements(
 
   private static QueueInfo.Builder describe(
       ServedQueue queue, RebalancePlan plan, CallAccess access) {
-    ServedQueue.View view = queue.view();
+    QueueView view = queue.view();
     QueueInfo.Builder info = QueueInfos.of(view, access).toBuilder().clearPartitions();
     for (PartitionRecord partition : view.record().partitions()) {
       info.addPartitions(partition(partition.index(), partition.storage(), state(partition)));

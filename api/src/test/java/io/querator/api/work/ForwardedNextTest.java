@@ -27,7 +27,7 @@ import io.querator.service.ServedQueue;
 import io.querator.service.TestService;
 import io.querator.service.lease.ForwardedLeases;
 import io.querator.service.lease.GiveBacks;
-import io.querator.service.routing.Peers;
+import io.querator.service.lease.LeasePeers;
 import java.time.Duration;
 import java.util.Map;
 import java.util.Objects;
@@ -86,7 +86,7 @@ class ForwardedNextTest {
           owner.node.forwardedLeases().withdrawn(SENDER, (long) call[1]);
           return withdrawn.complete(true);
         };
-    Peers peers = ScriptedPeers.of(Map.of("withdraw", withdraw));
+    LeasePeers peers = ScriptedPeers.of(Map.of("withdraw", withdraw));
     var leases = new ForwardedLeases(new Queues(), peers, new GiveBacks(peers, clock), clock);
     Forward<QueueLeaseResponse> call =
         new Forward<>(

@@ -46,7 +46,7 @@ final class Announcements {
     this.clock = clock;
   }
 
-  /// See [io.querator.service.routing.Peers#announce].
+  /// See [io.querator.service.catalog.CataloguePeers#announce].
   Map<NodeId, CompletableFuture<Boolean>> send(String queue) {
     Wire.Announcement message = Wire.Announcement.newBuilder().setQueue(queue).build();
     Instant deadline = clock.instant().plus(WAIT_MAX);

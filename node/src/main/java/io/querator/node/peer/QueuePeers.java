@@ -35,9 +35,9 @@ import io.querator.service.join.PartSearch;
 import io.querator.service.lease.ForwardedLeases;
 import io.querator.service.lease.InterestSchedule;
 import io.querator.service.lease.WaitingCall;
+import io.querator.service.ownership.NodePeers;
 import io.querator.service.routing.PartitionRouter;
 import io.querator.service.routing.PartitionSlot;
-import io.querator.service.routing.Peers;
 import io.querator.service.stats.NodeReport;
 import io.querator.service.stats.QueueActivity;
 import io.querator.service.stats.QueueStats;
@@ -64,8 +64,8 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Implements [Peers] by sending messages to the other nodes.
-public final class QueuePeers implements Peers, AutoCloseable {
+/// Implements [NodePeers] by sending messages to the other nodes.
+public final class QueuePeers implements NodePeers, AutoCloseable {
   private static final Duration HINT_TIMEOUT = Duration.ofSeconds(5);
   private static final Duration WAIT_TIMEOUT = Duration.ofSeconds(1);
   private static final Duration WITHDRAW_TIMEOUT = Duration.ofSeconds(2);

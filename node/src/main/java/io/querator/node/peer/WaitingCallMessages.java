@@ -5,8 +5,8 @@ import io.querator.cluster.NodeId;
 import io.querator.cluster.link.PeerException;
 import io.querator.cluster.link.PeerException.Kind;
 import io.querator.node.peer.message.Wire;
+import io.querator.service.lease.LeasePeers.Answer;
 import io.querator.service.lease.WaitingCall;
-import io.querator.service.routing.Peers.Answer;
 import io.querator.storage.Micros;
 import java.time.Duration;
 import java.time.InstantSource;
@@ -44,7 +44,7 @@ final class WaitingCallMessages {
     this.clock = clock;
   }
 
-  /// See [io.querator.service.routing.Peers#register].
+  /// See [io.querator.service.lease.LeasePeers#register].
   Answer register(NodeId registrar, WaitingCall call) {
     try {
       return QueueCodec.answer(
@@ -68,7 +68,7 @@ final class WaitingCallMessages {
     }
   }
 
-  /// See [io.querator.service.routing.Peers#unregister].
+  /// See [io.querator.service.lease.LeasePeers#unregister].
   void unregister(NodeId registrar, WaitingCall call) {
     try {
       send(
@@ -89,7 +89,7 @@ final class WaitingCallMessages {
     }
   }
 
-  /// See [io.querator.service.routing.Peers#yields].
+  /// See [io.querator.service.lease.LeasePeers#yields].
   Answer yields(NodeId holder, WaitingCall call) {
     try {
       return QueueCodec.answer(

@@ -7,7 +7,6 @@ import io.querator.service.Backoff;
 import io.querator.service.Queues;
 import io.querator.service.ServedQueue;
 import io.querator.service.ServiceThread;
-import io.querator.service.routing.Peers;
 import io.querator.storage.StorageException;
 import io.querator.storage.catalog.Catalogue;
 import io.querator.storage.catalog.PartitionRecord;
@@ -66,7 +65,7 @@ public final class CatalogueFollower {
   private final QueueUpdater updater;
   private final StoredPartitions stored;
   private final InstantSource clock;
-  private final Peers peers;
+  private final CataloguePeers peers;
   private final Duration lateWrites;
   private final RevertedDefinitions reverted;
   private Instant failureLogged = Instant.EPOCH;
@@ -99,7 +98,7 @@ public final class CatalogueFollower {
       QueueUpdater updater,
       StoredPartitions stored,
       InstantSource clock,
-      Peers peers,
+      CataloguePeers peers,
       Duration lateWrites,
       RevertedDefinitions reverted) {
     this.reverted = reverted;
@@ -119,7 +118,7 @@ public final class CatalogueFollower {
   ///
   /// @param here completes when every new partition has been opened or has failed to open, and the
   ///   open partitions have received the new settings
-  /// @param confirmations see [Peers#announce]. Empty if another node has made the change
+  /// @param confirmations see [CataloguePeers#announce]. Empty if another node has made the change
   /// @param done completes after both, when the removed partitions are gone
   public record Followed(
       CompletableFuture<?> here,

@@ -26,7 +26,7 @@ public record DeletionGuard(
     Catalogue catalogue,
     CatalogueFollower follower,
     QueueSeals seals,
-    Peers peers,
+    CataloguePeers peers,
     PartitionRouter router) {
   private static final Outcome<Boolean> HAS_NO_ITEMS = new Outcome.Done<>(true);
   private static final Outcome<Boolean> HAS_ITEMS = new Outcome.Done<>(false);

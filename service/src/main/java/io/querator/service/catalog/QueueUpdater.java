@@ -13,11 +13,11 @@ import io.querator.service.ServiceThread;
 import io.querator.service.lease.ForwardedLeases;
 import io.querator.service.lease.GiveBacks;
 import io.querator.service.lease.LeaseCalls;
+import io.querator.service.lease.LeasePeers;
 import io.querator.service.lease.ReadyHints;
 import io.querator.service.lease.WaitingClients;
 import io.querator.service.ownership.ClusterAssignment;
 import io.querator.service.routing.PartitionSlot;
-import io.querator.service.routing.Peers;
 import io.querator.storage.Micros;
 import io.querator.storage.catalog.QueueRecord;
 import java.time.Duration;
@@ -39,7 +39,8 @@ public record QueueUpdater(
     ServiceThread thread,
     Queues queues,
     ClusterAssignment assignment,
-    Peers peers,
+    CataloguePeers peers,
+    LeasePeers leasePeers,
     WaitingClients clients,
     ReadyHints hints,
     GiveBacks giveBacks,
@@ -125,7 +126,8 @@ public record QueueUpdater(
             queues,
             record,
             clock,
-            new LeaseCalls.OtherNodes(record.name(), peers, clients, hints, giveBacks, forwarded),
+            new LeaseCalls.OtherNodes(
+                record.name(), leasePeers, clients, hints, giveBacks, forwarded),
             waitersMax,
             keyedAt);
     queues.put(queue);

@@ -6,7 +6,6 @@ import io.querator.queue.budget.MemoryPool;
 import io.querator.service.ServedQueue;
 import io.querator.service.routing.PartitionRouter;
 import io.querator.service.routing.PartitionSlot;
-import io.querator.service.routing.Peers;
 import io.querator.service.routing.Placed;
 import io.querator.storage.Parallel;
 import io.querator.storage.PartitionStore;
@@ -37,7 +36,7 @@ public final class JobLocator {
   private static final int SCANS_MAX = 2;
 
   private final PartitionRouter router;
-  private final Peers peers;
+  private final JobPeers peers;
   private final MemoryPool pool;
   private final InstantSource clock;
 
@@ -45,7 +44,7 @@ public final class JobLocator {
   private final Map<PartitionStore, Semaphore> scans =
       Collections.synchronizedMap(new WeakHashMap<>());
 
-  public JobLocator(Peers peers, MemoryPool pool, InstantSource clock) {
+  public JobLocator(JobPeers peers, MemoryPool pool, InstantSource clock) {
     router = new PartitionRouter(peers, clock);
     this.peers = peers;
     this.pool = pool;

@@ -3,10 +3,7 @@ package io.querator.service.lease;
 import io.querator.cluster.NodeId;
 import io.querator.queue.LeaseCommand.GiveBack;
 import io.querator.queue.waiting.LeaseAnswer;
-import io.querator.service.Queues;
-import io.querator.service.ServedQueue;
 import io.querator.service.lease.RemoteLeaseLog.Told;
-import io.querator.service.routing.Peers;
 import io.querator.storage.Micros;
 import java.time.Duration;
 import java.time.InstantSource;
@@ -35,8 +32,8 @@ public final class ForwardedLeases {
   /// The most answered requests that one ticket lists.
   private static final int ANSWERED_MAX = 16;
 
-  private final Queues queues;
-  private final Peers peers;
+  private final LeasedQueue.Lookup queues;
+  private final LeasePeers peers;
   private final GiveBacks giveBacks;
   private final InstantSource clock;
   private final RemoteLeaseLog granted = new RemoteLeaseLog();
@@ -49,7 +46,8 @@ public final class ForwardedLeases {
   private final Map<NodeId, Queue<Long>> unreported = new ConcurrentHashMap<>();
 
   /// @param clock the node's monotonic clock
-  public ForwardedLeases(Queues queues, Peers peers, GiveBacks giveBacks, InstantSource clock) {
+  public ForwardedLeases(
+      LeasedQueue.Lookup queues, LeasePeers peers, GiveBacks giveBacks, InstantSource clock) {
     this.queues = queues;
     this.peers = peers;
     this.giveBacks = giveBacks;
@@ -130,7 +128,7 @@ public final class ForwardedLeases {
 
   /// Records the result of a request from another node, and returns the answer to send. If the
   /// request has already been withdrawn, its lease is given back instead.
-  public LeaseAnswer grant(NodeId from, LeaseTicket ticket, ServedQueue queue, LeaseAnswer answer) {
+  public LeaseAnswer grant(NodeId from, LeaseTicket ticket, LeasedQueue queue, LeaseAnswer answer) {
     granted.forget(from, ticket.answered());
     if (answer instanceof LeaseAnswer.Leased leased) {
       GiveBack lease = GiveBack.of(leased);
@@ -150,7 +148,7 @@ public final class ForwardedLeases {
   /// Gives back what was leased, or is still to be leased, for a request of another node.
   public void withdrawn(NodeId from, long number) {
     Told lost = granted.withdraw(from, number);
-    ServedQueue queue = lost == null ? null : queues.find(lost.queue());
+    LeasedQueue queue = lost == null ? null : queues.find(lost.queue());
     if (lost != null && queue != null) {
       queue.giveBack(lost.lease());
     }

@@ -9,7 +9,6 @@ import io.querator.service.Backoff;
 import io.querator.service.routing.PartitionRouter;
 import io.querator.service.routing.PartitionSlot;
 import io.querator.service.routing.PartitionSlot.Place;
-import io.querator.service.routing.Peers;
 import io.querator.storage.Micros;
 import io.querator.storage.Parallel;
 import io.querator.storage.alarm.Sleep;
@@ -52,7 +51,7 @@ public final class GiveBacks implements AutoCloseable {
 
   private static final Logger log = LoggerFactory.getLogger(GiveBacks.class);
 
-  private final Peers peers;
+  private final LeasePeers peers;
   private final PartitionRouter router;
   private final NodeClock clock;
 
@@ -71,7 +70,7 @@ public final class GiveBacks implements AutoCloseable {
   /// @param attempt returns whether nothing is left to do
   private record Task(int items, long deadline, BooleanSupplier attempt) {}
 
-  public GiveBacks(Peers peers, NodeClock clock) {
+  public GiveBacks(LeasePeers peers, NodeClock clock) {
     this.peers = peers;
     this.clock = clock;
     router = new PartitionRouter(peers, clock);

@@ -9,12 +9,11 @@ import io.querator.queue.Outcome.Reason;
 import io.querator.queue.waiting.LeaseAnswer;
 import io.querator.queue.waiting.Waiter;
 import io.querator.queue.waiting.WaitingRoom;
+import io.querator.service.lease.LeasePeers.Hinted;
 import io.querator.service.lease.WaiterRegistrations.Registration;
 import io.querator.service.routing.PartitionLoad;
 import io.querator.service.routing.PartitionSelector;
 import io.querator.service.routing.PartitionSlot;
-import io.querator.service.routing.Peers;
-import io.querator.service.routing.Peers.Hinted;
 import io.querator.service.routing.Peers.Target;
 import io.querator.storage.Micros;
 import io.querator.storage.Parallel;
@@ -94,7 +93,7 @@ public final class LeaseCalls {
   /// @param hints notifies other nodes of ready items
   public record OtherNodes(
       String queue,
-      Peers peers,
+      LeasePeers peers,
       WaitingClients clients,
       ReadyHints hints,
       GiveBacks giveBacks,

@@ -1,11 +1,8 @@
 package io.querator.service.lease;
 
 import io.querator.cluster.NodeId;
-import io.querator.service.Queues;
-import io.querator.service.ServedQueue;
+import io.querator.service.lease.LeasePeers.Hinted;
 import io.querator.service.routing.PartitionSlot;
-import io.querator.service.routing.Peers;
-import io.querator.service.routing.Peers.Hinted;
 import io.querator.storage.PartitionKey;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -28,12 +25,12 @@ public final class ReadyHints {
 
   private static final Logger log = LoggerFactory.getLogger(ReadyHints.class);
 
-  private final Queues queues;
-  private final Peers peers;
+  private final LeasedQueue.Lookup queues;
+  private final LeasePeers peers;
   private final Map<String, Map<NodeId, Interest>> interests = new ConcurrentHashMap<>();
   private final AtomicInteger turns = new AtomicInteger();
 
-  public ReadyHints(Queues queues, Peers peers) {
+  public ReadyHints(LeasedQueue.Lookup queues, LeasePeers peers) {
     this.queues = queues;
     this.peers = peers;
   }
@@ -154,7 +151,7 @@ public final class ReadyHints {
 
   /// Returns a partition on this node that has ready items of the highest priority, or null.
   private @Nullable PartitionSlot readyHere(String queue) {
-    ServedQueue served = queues.find(queue);
+    LeasedQueue served = queues.find(queue);
     return served == null ? null : served.partitionForHint();
   }
 

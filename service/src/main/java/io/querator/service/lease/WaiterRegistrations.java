@@ -5,11 +5,10 @@ import io.querator.queue.Outcome.Reason;
 import io.querator.queue.waiting.LeaseAnswer;
 import io.querator.queue.waiting.Waiter;
 import io.querator.queue.waiting.WaitingRoom;
+import io.querator.service.lease.LeasePeers.Answer;
+import io.querator.service.lease.LeasePeers.Stay;
 import io.querator.service.routing.PartitionSlot;
 import io.querator.service.routing.PartitionSlot.Place;
-import io.querator.service.routing.Peers;
-import io.querator.service.routing.Peers.Answer;
-import io.querator.service.routing.Peers.Stay;
 import io.querator.storage.alarm.Sleep;
 import java.util.List;
 import java.util.Map;
@@ -35,7 +34,7 @@ final class WaiterRegistrations {
   private final String queue;
   private final Supplier<List<PartitionSlot>> slots;
   private final WaitingRoom room;
-  private final Peers peers;
+  private final LeasePeers peers;
   private final WaitingClients clients;
   private final Executor executor;
 
@@ -47,7 +46,7 @@ final class WaiterRegistrations {
       String queue,
       Supplier<List<PartitionSlot>> slots,
       WaitingRoom room,
-      Peers peers,
+      LeasePeers peers,
       WaitingClients clients,
       Executor executor) {
     this.queue = queue;

@@ -1,7 +1,7 @@
 package io.querator.service.lease;
 
 import io.querator.cluster.NodeId;
-import io.querator.service.routing.Peers.Answer;
+import io.querator.service.lease.LeasePeers.Answer;
 import io.querator.storage.Micros;
 import java.time.InstantSource;
 import java.util.Map;

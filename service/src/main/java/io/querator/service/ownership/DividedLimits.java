@@ -3,9 +3,9 @@ package io.querator.service.ownership;
 import io.querator.queue.Partition;
 import io.querator.queue.flow.limit.LimitCoordinator;
 import io.querator.service.ServedQueue;
+import io.querator.service.lease.LeasePeers;
 import io.querator.service.routing.PartitionRouter;
 import io.querator.service.routing.PartitionSlot;
-import io.querator.service.routing.Peers;
 import java.time.Duration;
 import java.time.InstantSource;
 import java.util.List;
@@ -13,7 +13,7 @@ import java.util.Optional;
 
 /// Runs a [LimitCoordinator] for each queue whose limits are divided among several partitions. It
 /// runs on the owner of the queue's first partition.
-public record DividedLimits(Peers peers, InstantSource clock) implements OwnerTask {
+public record DividedLimits(LeasePeers peers, InstantSource clock) implements OwnerTask {
   private static final Duration INTERVAL = Duration.ofMillis(250);
 
   @Override

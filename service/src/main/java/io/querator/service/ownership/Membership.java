@@ -5,7 +5,6 @@ import static java.util.Objects.requireNonNull;
 import io.querator.cluster.NodeId;
 import io.querator.cluster.member.ClusterMember;
 import io.querator.cluster.member.OwnershipHost;
-import io.querator.service.routing.Peers;
 import java.util.UUID;
 import java.util.function.Function;
 
@@ -14,7 +13,7 @@ import java.util.function.Function;
 /// @param incarnation a random id that is new for each start of the process
 /// @param join creates the cluster member, which decides which partitions this node owns
 public record Membership(
-    NodeId node, UUID incarnation, Peers peers, Function<OwnershipHost, ClusterMember> join) {
+    NodeId node, UUID incarnation, NodePeers peers, Function<OwnershipHost, ClusterMember> join) {
   public Membership {
     requireNonNull(node, "node");
     requireNonNull(incarnation, "incarnation");

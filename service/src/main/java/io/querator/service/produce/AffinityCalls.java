@@ -16,7 +16,6 @@ import io.querator.queue.transfer.Transfer;
 import io.querator.queue.transfer.TransferItem;
 import io.querator.queue.transfer.TransferTargets.Route;
 import io.querator.queue.transfer.TransferTargets.Routing;
-import io.querator.service.ServedQueue.View;
 import io.querator.service.produce.AffinityDelivery.Cargo;
 import io.querator.service.produce.AffinityDelivery.Part;
 import io.querator.service.produce.AffinityResolver.Found;
@@ -24,6 +23,7 @@ import io.querator.service.produce.AffinityResolver.Sought;
 import io.querator.service.routing.PartitionRouter;
 import io.querator.service.routing.PartitionSlot;
 import io.querator.service.routing.Placed;
+import io.querator.service.routing.QueueView;
 import io.querator.storage.item.AffinityKey;
 import io.querator.storage.item.ItemContent;
 import io.querator.storage.item.ItemExtra;
@@ -58,12 +58,12 @@ import org.jspecify.annotations.Nullable;
 /// split between two partitions, and such a request is not atomic. [AffinityResolver] finds the
 /// partitions, and [AffinityDelivery] sends the parts.
 public final class AffinityCalls {
-  private final Supplier<View> view;
+  private final Supplier<QueueView> view;
   private final ProduceCalls plain;
   private final PartitionRouter router;
   private final AffinityResolver resolver;
 
-  public AffinityCalls(Supplier<View> view, ProduceCalls plain, PartitionRouter router) {
+  public AffinityCalls(Supplier<QueueView> view, ProduceCalls plain, PartitionRouter router) {
     this.view = view;
     this.plain = plain;
     this.router = router;
@@ -89,7 +89,7 @@ public final class AffinityCalls {
     List<AffinityKey> affinityKeys =
         command.newItems().stream().map(item -> AffinityKey.of(item.content())).toList();
     Cargo<Produced> cargo = new Cargo<>(command, affinityKeys, command::only);
-    View first = view.get();
+    QueueView first = view.get();
     if (first.slots().size() > 1) {
       return split(command, cargo, deadline);
     }
@@ -223,7 +223,7 @@ public final class AffinityCalls {
     return new Routing.Found(routes);
   }
 
-  private static PartitionSlot namedSlot(View view, int index, boolean mayBeDraining) {
+  private static PartitionSlot namedSlot(QueueView view, int index, boolean mayBeDraining) {
     if (index < view.record().definition().partitions()) {
       return view.slots().get(index);
     }
@@ -311,7 +311,7 @@ public final class AffinityCalls {
   /// Returns the partitions that may contain the items of a tenant, or of a group without a tenant.
   /// The partition that the affinity key currently maps to comes first.
   public List<PartitionSlot> candidates(String tenant, String group) {
-    View now = view.get();
+    QueueView now = view.get();
     AffinityKey affinityKey =
         AffinityKey.of(new ItemFlow(Subqueue.PRIORITY_NORMAL, tenant, group).subqueue());
     return affinityKey.isNone()
@@ -325,7 +325,7 @@ public final class AffinityCalls {
   /// Returns whether partition 0 may add items with `affinityKey` directly, without asking other
   /// partitions. The partition must still check that it does not know a newer [Layout].
   public boolean mayBeginInFirst(AffinityKey affinityKey) {
-    View now = view.get();
+    QueueView now = view.get();
     Layout layout = AffinityResolver.layout(now.record(), now.slots().getFirst());
     return affinityKey.isNone()
         || (layout.version() == Layout.FIRST && !layout.isDisplacedKey(affinityKey));

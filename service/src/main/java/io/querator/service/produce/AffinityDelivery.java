@@ -10,12 +10,12 @@ import io.querator.queue.Outcome.Reason;
 import io.querator.queue.flow.affinity.Admission;
 import io.querator.queue.flow.affinity.ArrivalKeys;
 import io.querator.queue.flow.affinity.Layout;
-import io.querator.service.ServedQueue.View;
 import io.querator.service.produce.AffinityResolver.Found;
 import io.querator.service.produce.AffinityResolver.Sought;
 import io.querator.service.routing.PartitionRouter;
 import io.querator.service.routing.PartitionSlot;
 import io.querator.service.routing.Placed;
+import io.querator.service.routing.QueueView;
 import io.querator.storage.Parallel;
 import io.querator.storage.item.AffinityKey;
 import java.util.ArrayList;
@@ -35,7 +35,7 @@ import org.jspecify.annotations.Nullable;
 /// the same affinity key are sent together and in order. An instance is used by one thread, for one
 /// command.
 final class AffinityDelivery<R> {
-  private final Supplier<View> view;
+  private final Supplier<QueueView> view;
   private final AffinityResolver resolver;
   private final PartitionRouter router;
   private final Cargo<R> cargo;
@@ -60,7 +60,7 @@ final class AffinityDelivery<R> {
       Command<R> command,
       List<AffinityKey> affinityKeys,
       Function<List<Integer>, Command<R>> only) {
-    List<Sought> sought(View view, List<Integer> items) {
+    List<Sought> sought(QueueView view, List<Integer> items) {
       Layout layout = AffinityResolver.layout(view.record(), view.slots().getFirst());
       return items.stream()
           .map(item ->
@@ -84,7 +84,7 @@ final class AffinityDelivery<R> {
   private record Sent<R>(PartitionSlot slot, List<Sought> items, Outcome<Optional<R>> outcome) {}
 
   AffinityDelivery(
-      Supplier<View> view, AffinityResolver resolver, PartitionRouter router, Cargo<R> cargo) {
+      Supplier<QueueView> view, AffinityResolver resolver, PartitionRouter router, Cargo<R> cargo) {
     this.router = router;
     this.view = view;
     this.resolver = resolver;
@@ -123,7 +123,7 @@ final class AffinityDelivery<R> {
 
   /// @return the indexes of the items to retry
   private List<Integer> tryOnce(List<Integer> items, long deadline) {
-    View now = view.get();
+    QueueView now = view.get();
     List<Sought> sought = cargo.sought(now, items);
     Placed<Found> search = resolver.find(now, sought, deadline);
     if (!(search.outcome() instanceof Outcome.Done<Found>(var found))) {

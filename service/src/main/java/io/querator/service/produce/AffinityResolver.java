@@ -7,10 +7,10 @@ import io.querator.queue.Outcome.Reason;
 import io.querator.queue.flow.affinity.Admission;
 import io.querator.queue.flow.affinity.Layout;
 import io.querator.queue.flow.affinity.Presence;
-import io.querator.service.ServedQueue.View;
 import io.querator.service.routing.PartitionRouter;
 import io.querator.service.routing.PartitionSlot;
 import io.querator.service.routing.Placed;
+import io.querator.service.routing.QueueView;
 import io.querator.storage.Micros;
 import io.querator.storage.Parallel;
 import io.querator.storage.catalog.QueueRecord;
@@ -53,7 +53,7 @@ final class AffinityResolver {
   record Sought(int item, AffinityKey affinityKey, List<KeyHash> keys) {}
 
   /// The answers of the partitions that were asked.
-  record Found(View view, Map<PartitionSlot, Presence> answers) {
+  record Found(QueueView view, Map<PartitionSlot, Presence> answers) {
     /// Returns the partition that has already received the item. Failing that, returns the
     /// partition that still holds its displaced key, or else the partition that the key currently
     /// maps to.
@@ -93,12 +93,12 @@ final class AffinityResolver {
 
   /// Returns the partition that an affinity key currently maps to. The active partitions are the
   /// first slots, without gaps, so a partition's index is also its place in the list.
-  static PartitionSlot present(View view, AffinityKey affinityKey) {
+  static PartitionSlot present(QueueView view, AffinityKey affinityKey) {
     return view.slots().get(affinityKey.partition(view.record().definition().partitions()));
   }
 
   /// Returns the former partitions of `affinityKey` that may still hold its items.
-  List<PartitionSlot> earlier(View view, AffinityKey affinityKey) {
+  List<PartitionSlot> earlier(QueueView view, AffinityKey affinityKey) {
     long version = layout(view.record(), view.slots().getFirst()).version();
     if (version == Layout.FIRST || affinityKey.isNone()) {
       return List.of();
@@ -111,7 +111,7 @@ final class AffinityResolver {
   }
 
   /// Like [#find], if no partition has to be asked.
-  Optional<Found> findWithoutAsking(View view, List<Sought> items) {
+  Optional<Found> findWithoutAsking(QueueView view, List<Sought> items) {
     return items.stream().allMatch(item -> earlier(view, item.affinityKey()).isEmpty())
         ? Optional.of(new Found(view, Map.of()))
         : Optional.empty();
@@ -119,7 +119,7 @@ final class AffinityResolver {
 
   /// Asks the partitions that may hold the items' affinity keys, and blocks. Asking changes
   /// nothing, so every failure is returned as [NotExecuted].
-  Placed<Found> find(View view, List<Sought> items, long deadline) {
+  Placed<Found> find(QueueView view, List<Sought> items, long deadline) {
     Map<PartitionSlot, List<Sought>> questions = new HashMap<>();
     for (Sought item : items) {
       List<PartitionSlot> asked = new ArrayList<>(earlier(view, item.affinityKey()));
@@ -150,7 +150,7 @@ final class AffinityResolver {
   }
 
   private Outcome<Optional<Presence>> ask(
-      View view, PartitionSlot slot, List<Sought> items, long deadline) {
+      QueueView view, PartitionSlot slot, List<Sought> items, long deadline) {
     AddCommand.FindAffinityKeys question =
         new AddCommand.FindAffinityKeys(
             layout(view.record(), slot),

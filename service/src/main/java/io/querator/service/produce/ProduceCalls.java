@@ -10,12 +10,12 @@ import io.querator.queue.Outcome.Done;
 import io.querator.queue.Outcome.NotExecuted;
 import io.querator.queue.Outcome.Reason;
 import io.querator.queue.Produced;
-import io.querator.service.ServedQueue.View;
 import io.querator.service.routing.KeyPlacement;
 import io.querator.service.routing.PartitionRouter;
 import io.querator.service.routing.PartitionSelector;
 import io.querator.service.routing.PartitionSlot;
 import io.querator.service.routing.Placed;
+import io.querator.service.routing.QueueView;
 import io.querator.storage.Micros;
 import io.querator.storage.state.KeyEntry;
 import java.time.Instant;
@@ -35,7 +35,7 @@ import org.jspecify.annotations.Nullable;
 /// idempotency key always goes to the same partition, so that a repeated call finds the result of
 /// the first.
 public final class ProduceCalls {
-  private final Supplier<View> view;
+  private final Supplier<QueueView> view;
   private final PartitionRouter router;
   private final PartitionSelector selector;
   private final InstantSource clock;
@@ -48,7 +48,7 @@ public final class ProduceCalls {
   }
 
   public ProduceCalls(
-      Supplier<View> view,
+      Supplier<QueueView> view,
       PartitionSelector selector,
       InstantSource clock,
       PartitionRouter router) {
@@ -172,7 +172,7 @@ public final class ProduceCalls {
     if (reason != null) {
       return new Placed<>(0, new NotExecuted<>(reason));
     }
-    View now = view.get();
+    QueueView now = view.get();
     List<PartitionSlot> active = now.slots().stream().filter(PartitionSlot::isActive).toList();
     PartitionSlot slot = KeyPlacement.partition(key.key(), active);
     if (mayHaveMoved(now)) {
@@ -187,7 +187,7 @@ public final class ProduceCalls {
     return new Placed<>(slot.index(), at(slot, command, forwarder, deadline, () -> false));
   }
 
-  private boolean mayHaveMoved(View now) {
+  private boolean mayHaveMoved(QueueView now) {
     boolean ever = !now.record().repartitionedAt().equals(now.record().createdAt());
     Instant until = now.repartitionedAt().plus(Limits.IDEMPOTENCY_KEY_RETENTION);
     return ever && clock.instant().isBefore(until);

@@ -229,7 +229,7 @@ public final class Relocations implements OwnerTask {
             to,
             memory.open(attempt.queue().account()),
             random)) {
-      attempt.slot().copying(filling);
+      attempt.slot().copying(filling::copied);
       partition.listen(filling.listener());
       if (filling.approach(() -> isWanted(attempt, partition))) {
         handOver(attempt, partition, filling, new Destination(copy, above));

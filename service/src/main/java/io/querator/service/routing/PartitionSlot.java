@@ -14,7 +14,6 @@ import io.querator.queue.PartitionStats.Status;
 import io.querator.queue.PendingWork;
 import io.querator.queue.Produced;
 import io.querator.queue.TransferCommand;
-import io.querator.service.relocation.PartitionCopy;
 import io.querator.service.stats.PartitionReport;
 import io.querator.storage.Epoch;
 import io.querator.storage.Micros;
@@ -32,6 +31,7 @@ import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.BooleanSupplier;
 import java.util.function.Function;
+import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -54,7 +54,7 @@ public final class PartitionSlot {
   private final PartitionLoad load = new PartitionLoad(this);
   private volatile PartitionRecord record;
   private volatile State state = new State.Opening(new CompletableFuture<>());
-  private volatile @Nullable PartitionCopy copy;
+  private volatile @Nullable LongSupplier copiedRows;
   private volatile Instant keyedAt = Instant.EPOCH;
   private volatile PendingWork pendingPush = PendingWork.NONE;
   private volatile boolean reported;
@@ -415,16 +415,16 @@ public final class PartitionSlot {
     return state instanceof State.Open(var partition) ? partition : null;
   }
 
-  /// Sets the copy that is moving this partition to another storage, or null when the move ends.
-  public void copying(@Nullable PartitionCopy copies) {
-    copy = copies;
+  /// Sets the counter of the rows that a move has copied to another storage, or null when it ends.
+  public void copying(@Nullable LongSupplier rows) {
+    copiedRows = rows;
   }
 
   /// Returns how many rows this node has copied to another storage, or empty if it is not moving
   /// the partition.
   public OptionalLong copied() {
-    PartitionCopy now = copy;
-    return now == null ? OptionalLong.empty() : OptionalLong.of(now.copied());
+    LongSupplier now = copiedRows;
+    return now == null ? OptionalLong.empty() : OptionalLong.of(now.getAsLong());
   }
 
   /// Wakes the partition so that it serves the waiting room, and runs `await` to get the result.

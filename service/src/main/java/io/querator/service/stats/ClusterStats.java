@@ -6,7 +6,6 @@ import io.querator.service.ServedQueue;
 import io.querator.service.routing.PartitionRouter;
 import io.querator.service.routing.PartitionSlot;
 import io.querator.service.routing.PartitionSlot.Health;
-import io.querator.service.routing.Peers;
 import io.querator.storage.Micros;
 import java.time.Duration;
 import java.time.InstantSource;
@@ -39,13 +38,13 @@ public final class ClusterStats {
 
   private static final Duration DEAD_LETTERS_WAIT_MAX = Duration.ofSeconds(5);
 
-  private final Peers peers;
+  private final StatsPeers peers;
   private final PartitionRouter router;
   private final InstantSource clock;
   private final Supplier<Set<String>> unavailable;
 
   /// @param unavailable returns the names of the storages that this node cannot reach
-  public ClusterStats(Peers peers, InstantSource clock, Supplier<Set<String>> unavailable) {
+  public ClusterStats(StatsPeers peers, InstantSource clock, Supplier<Set<String>> unavailable) {
     this.peers = peers;
     router = new PartitionRouter(peers, clock);
     this.clock = clock;

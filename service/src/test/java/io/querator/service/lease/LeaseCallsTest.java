@@ -21,11 +21,10 @@ import io.querator.service.Queues;
 import io.querator.service.ScriptedPeers;
 import io.querator.service.ServedQueue;
 import io.querator.service.TestService;
+import io.querator.service.lease.LeasePeers.Answer;
 import io.querator.service.routing.PartitionLoad;
 import io.querator.service.routing.PartitionSelector;
 import io.querator.service.routing.PartitionSlot;
-import io.querator.service.routing.Peers;
-import io.querator.service.routing.Peers.Answer;
 import io.querator.service.routing.TenantSelector;
 import io.querator.storage.Micros;
 import io.querator.storage.PartitionKey;
@@ -226,7 +225,7 @@ class LeaseCallsTest {
   @Timeout(60)
   void sendsNoMessageWhileAPartitionOnThisNodeCommitsTheLease() {
     AtomicInteger messages = new AtomicInteger();
-    Peers peers =
+    LeasePeers peers =
         ScriptedPeers.of(
             Map.of(
                 "others", _ -> List.of(new NodeId("other")),
@@ -288,17 +287,17 @@ class LeaseCallsTest {
     }
   }
 
-  private LeaseCalls waitingElsewhere(Peers peers) {
+  private LeaseCalls waitingElsewhere(LeasePeers peers) {
     slot.ownedBy(new NodeId("other"), true);
     return calls(() -> List.of(slot), peers);
   }
 
-  private LeaseCalls calls(Supplier<List<PartitionSlot>> slots, Peers peers) {
+  private LeaseCalls calls(Supplier<List<PartitionSlot>> slots, LeasePeers peers) {
     return calls(slots, peers, clock);
   }
 
   private static LeaseCalls calls(
-      Supplier<List<PartitionSlot>> slots, Peers peers, InstantSource clock) {
+      Supplier<List<PartitionSlot>> slots, LeasePeers peers, InstantSource clock) {
     WaitingClients clients = new WaitingClients(clock, (_, _) -> Answer.YES);
     ReadyHints hints = new ReadyHints(new Queues(), peers);
     GiveBacks giveBacks = new GiveBacks(peers, new NodeClock(clock));
@@ -341,7 +340,7 @@ class LeaseCallsTest {
     never.countDown();
   }
 
-  private static Peers registrar(Callable<Answer> answer) {
+  private static LeasePeers registrar(Callable<Answer> answer) {
     return ScriptedPeers.of(
         Map.of("others", _ -> List.of(new NodeId("other")), "register", _ -> answer.call()));
   }

@@ -7,7 +7,6 @@ import io.querator.service.ScriptedPeers;
 import io.querator.service.ServedQueue;
 import io.querator.service.TestService;
 import io.querator.service.routing.PartitionSlot;
-import io.querator.service.routing.Peers;
 import java.time.Duration;
 import java.util.Map;
 import java.util.Set;
@@ -24,7 +23,7 @@ class ReadyHintsTest {
     ScriptedPeers.Line nobody =
         arguments -> {
           hinted.add(arguments[0]);
-          return Peers.Hinted.NOBODY;
+          return LeasePeers.Hinted.NOBODY;
         };
     ReadyHints hints =
         new ReadyHints(service.node.queues(), ScriptedPeers.of(Map.of("hint", nobody)));

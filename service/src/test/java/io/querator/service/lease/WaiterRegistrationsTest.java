@@ -9,11 +9,10 @@ import io.querator.queue.waiting.Waiter;
 import io.querator.queue.waiting.WaitingRoom;
 import io.querator.service.OpenPartition;
 import io.querator.service.ScriptedPeers;
+import io.querator.service.lease.LeasePeers.Answer;
+import io.querator.service.lease.LeasePeers.Stay;
 import io.querator.service.lease.WaiterRegistrations.Registration;
 import io.querator.service.routing.PartitionSlot;
-import io.querator.service.routing.Peers;
-import io.querator.service.routing.Peers.Answer;
-import io.querator.service.routing.Peers.Stay;
 import io.querator.storage.PartitionKey;
 import io.querator.storage.catalog.PartitionRecord;
 import java.time.InstantSource;
@@ -46,7 +45,7 @@ class WaiterRegistrationsTest {
   private final WaiterRegistrations registrations =
       new WaiterRegistrations("q", () -> List.of(lowest), room, peers(), clients, Runnable::run);
 
-  private Peers peers() {
+  private LeasePeers peers() {
     return ScriptedPeers.of(
         Map.of(
             "others", _ -> others,

@@ -3,7 +3,7 @@ package io.querator.service.lease;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.querator.cluster.NodeId;
-import io.querator.service.routing.Peers.Answer;
+import io.querator.service.lease.LeasePeers.Answer;
 import io.querator.storage.Micros;
 import java.time.Instant;
 import java.util.ArrayList;

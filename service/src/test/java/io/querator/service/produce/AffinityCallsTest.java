@@ -15,11 +15,11 @@ import io.querator.queue.Outcome;
 import io.querator.queue.Outcome.Reason;
 import io.querator.queue.Produced;
 import io.querator.queue.flow.dedup.Unique;
-import io.querator.service.ServedQueue.View;
 import io.querator.service.TestService;
 import io.querator.service.routing.KeyPlacement;
 import io.querator.service.routing.PartitionSlot;
 import io.querator.service.routing.Placed;
+import io.querator.service.routing.QueueView;
 import io.querator.storage.Micros;
 import io.querator.storage.catalog.FlowLimit;
 import io.querator.storage.catalog.QueueRecord;
@@ -182,7 +182,7 @@ class AffinityCallsTest {
 
   @Test
   void addsNoPlainItemTwiceForASenderThatKnowsOnePartition() {
-    View stale = affinityKeys.view();
+    QueueView stale = affinityKeys.view();
     affinityKeys.repartition(2);
     Produce command = new Produce(List.of(item(MOVES + "//"), item("//")), 0, keyIn(1));
     done(affinityKeys.queue().produce(command, affinityKeys.soon()).outcome());
@@ -198,8 +198,8 @@ class AffinityCallsTest {
     affinityKeys.repartition(2);
     produce(MOVES);
     affinityKeys.restart();
-    View stale =
-        View.of(
+    QueueView stale =
+        QueueView.of(
             before,
             affinityKeys.queue().settings(),
             affinityKeys.queue().partitions().subList(0, 1));

@@ -16,7 +16,6 @@ import io.querator.queue.waiting.LeaseAnswer;
 import io.querator.queue.waiting.Waiter;
 import io.querator.service.NoPeers;
 import io.querator.service.ServedQueue;
-import io.querator.service.ServedQueue.View;
 import io.querator.service.ServiceSettings;
 import io.querator.service.SteadyClock;
 import io.querator.service.Storage;
@@ -26,6 +25,7 @@ import io.querator.service.routing.PartitionRouter;
 import io.querator.service.routing.PartitionSelector;
 import io.querator.service.routing.PartitionSlot;
 import io.querator.service.routing.Placed;
+import io.querator.service.routing.QueueView;
 import io.querator.service.routing.TenantSelector;
 import io.querator.storage.Micros;
 import io.querator.storage.catalog.FlowLimit;
@@ -110,7 +110,7 @@ final class AffinityHarness implements AutoCloseable {
     return service.find("queue");
   }
 
-  View view() {
+  QueueView view() {
     return queue().view();
   }
 
@@ -137,7 +137,7 @@ final class AffinityHarness implements AutoCloseable {
   }
 
   /// Those of a node that knows only `stale` when its first call begins.
-  AffinityCalls behind(View stale) {
+  AffinityCalls behind(QueueView stale) {
     // a produce that is split looks twice before it sends
     int staleLooks = Math.min(2, stale.slots().size());
     AtomicInteger looks = new AtomicInteger();

@@ -16,8 +16,8 @@ import io.querator.queue.LeasedItem;
 import io.querator.queue.Produced;
 import io.querator.queue.flow.dedup.Unique;
 import io.querator.queue.transfer.TransferItem;
-import io.querator.service.ServedQueue.View;
 import io.querator.service.TestService;
+import io.querator.service.routing.QueueView;
 import io.querator.storage.Micros;
 import io.querator.storage.PartitionKey;
 import io.querator.storage.catalog.FlowLimit;
@@ -62,7 +62,7 @@ public final class AffinityHistory {
   private final List<Runnable> repeats = new ArrayList<>();
 
   /// The queue before its changes since the last start.
-  private final List<View> views = new ArrayList<>();
+  private final List<QueueView> views = new ArrayList<>();
 
   /// Where the items of each affinity key were produced to.
   private final Map<AffinityKey, Map<String, PartitionKey>> places = new HashMap<>();

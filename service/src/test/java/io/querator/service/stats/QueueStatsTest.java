@@ -21,7 +21,6 @@ import io.querator.service.ScriptedPeers;
 import io.querator.service.ServedQueue;
 import io.querator.service.TestService;
 import io.querator.service.routing.PartitionSlot;
-import io.querator.service.routing.Peers;
 import io.querator.service.stats.RecentWork.Kind;
 import io.querator.storage.Micros;
 import io.querator.storage.PartitionKey;
@@ -95,7 +94,7 @@ class QueueStatsTest {
       Deque<List<QueueStats>> answers = new ArrayDeque<>();
       answers.add(List.of());
       answers.add(List.of(stats(Set.of(), partition(1, 9, 4))));
-      Peers peers =
+      StatsPeers peers =
           ScriptedPeers.of(
               Map.of("others", _ -> List.of(OTHER), "stats", _ -> Optional.of(answers.remove())));
       service.produceInto(queue, 0, "a");
@@ -113,7 +112,7 @@ class QueueStatsTest {
     try (TestService service = new TestService().started()) {
       ServedQueue queue = service.queue(3);
       List<Object> asked = new CopyOnWriteArrayList<>();
-      Peers peers =
+      StatsPeers peers =
           ScriptedPeers.of(
               Map.of(
                   "others",
@@ -141,7 +140,7 @@ class QueueStatsTest {
     try (TestService service = new TestService().started()) {
       ServedQueue queue = service.queue(1);
       List<Object> asked = new CopyOnWriteArrayList<>();
-      Peers peers =
+      StatsPeers peers =
           ScriptedPeers.of(
               Map.of(
                   "stats",
