@@ -4,33 +4,53 @@ import io.querator.client.Limits;
 import io.querator.client.Permission;
 import io.querator.client.RefusalCode;
 import io.querator.client.Text;
+import io.querator.queue.budget.MemoryPool;
 import io.querator.queue.budget.Reservation;
-import io.querator.service.NodeService;
 import io.querator.service.Queues;
 import io.querator.service.ServedQueue;
 import io.querator.service.browse.ItemReader;
+import io.querator.service.catalog.CatalogueFollower;
 import io.querator.service.routing.PartitionSlot;
 import java.time.Duration;
 import java.util.Collection;
 import org.jspecify.annotations.Nullable;
 
 /// Looks up the queues and partitions that requests name, and checks the caller's permission.
-public record QueueLookup(NodeService service) {
+public final class QueueLookup {
   /// How long to wait for the catalogue when a queue is not known on this node.
   private static final Duration CATALOGUE = Duration.ofSeconds(2);
 
+  private final Queues queues;
+  private final CatalogueFollower follower;
+  private final ItemReader items;
+  private final MemoryPool deliveries;
+
+  /// @param deliveries the memory for the items that calls read
+  public QueueLookup(
+      Queues queues, CatalogueFollower follower, ItemReader items, MemoryPool deliveries) {
+    this.queues = queues;
+    this.follower = follower;
+    this.items = items;
+    this.deliveries = deliveries;
+  }
+
   public Queues queues() {
-    return service.queues();
+    return queues;
+  }
+
+  /// See [CatalogueFollower#catchUp(Duration)].
+  public boolean catchUp(Duration timeout) {
+    return follower.catchUp(timeout);
   }
 
   /// Returns the reservation in which a call reads the items of `queue`.
   public Reservation memory(ServedQueue queue, RequestContext context) {
-    return context.memory().in(service.pools().deliveries(), queue.account());
+    return context.memory().in(deliveries, queue.account());
   }
 
   /// Returns a reader whose found items stay reserved until the call's response has been sent.
   public ItemReader reader(ServedQueue queue, RequestContext context) {
-    return service.items().keepingIn(memory(queue, context));
+    return items.keepingIn(memory(queue, context));
   }
 
   /// Validates the name, checks the caller's permission, and returns the queue.
@@ -46,7 +66,7 @@ public record QueueLookup(NodeService service) {
   /// node has not missed a change, because the call would leave out the partitions that it does not
   /// know.
   public ServedQueue findCurrent(String name, CallAccess access) {
-    if (!service.isCurrent(find(name, access), CATALOGUE) && !service.catchUp(CATALOGUE)) {
+    if (!follower.isCurrent(find(name, access), CATALOGUE) && !catchUp(CATALOGUE)) {
       throw Refusals.notReady("the queue definitions could not be read in time");
     }
     return find(name, access);
@@ -82,7 +102,7 @@ public record QueueLookup(NodeService service) {
   public ServedQueue target(String field, String name, CallAccess access, boolean lookUp) {
     Texts.checkSize(field + " queue name", name, Limits.QUEUE_NAME_BYTES_MAX);
     access.checkName(Permission.QUEUE_PRODUCE, name);
-    ServedQueue queue = lookUp ? known(name) : queues().find(name);
+    ServedQueue queue = lookUp ? known(name) : queues.find(name);
     if (queue == null) {
       throw Refusals.invalid(
           RefusalCode.NO_TARGET, field + " is invalid; no such queue named '" + name + "'");
@@ -103,7 +123,7 @@ public record QueueLookup(NodeService service) {
   public Collection<ServedQueue> shown(CallAccess access) {
     // Mark the call as checked, because the filter below never runs if there are no queues.
     var _ = access.checkedElsewhere();
-    return queues().all().stream()
+    return queues.all().stream()
         .filter(queue -> access.may(queue.record().namespace(), queue.name()))
         .toList();
   }
@@ -114,9 +134,9 @@ public record QueueLookup(NodeService service) {
   /// @param lookUp whether to consult the catalogue, in case another node has just created the
   ///   queue
   public @Nullable ServedQueue seek(String name, boolean lookUp) {
-    ServedQueue queue = queues().find(name);
-    boolean again = queue == null && lookUp && queues().isLoaded() && service.catchUp(CATALOGUE);
-    return again ? queues().find(name) : queue;
+    ServedQueue queue = queues.find(name);
+    boolean again = queue == null && lookUp && queues.isLoaded() && catchUp(CATALOGUE);
+    return again ? queues.find(name) : queue;
   }
 
   public static void checkNotBlank(String name) {
@@ -133,7 +153,7 @@ public record QueueLookup(NodeService service) {
     access.checkName(name);
     ServedQueue queue = known(name);
     if (queue == null) {
-      throw MissingQueue.refusal(name, queues(), access);
+      throw MissingQueue.refusal(name, queues, access);
     }
     access.check(queue.record().namespace(), name);
     return queue;
@@ -144,16 +164,16 @@ public record QueueLookup(NodeService service) {
   ///
   /// @throws ReplyException if the catalogue cannot be read at the moment
   public @Nullable ServedQueue known(String name) {
-    ServedQueue queue = queues().find(name);
+    ServedQueue queue = queues.find(name);
     if (queue == null) {
       checkLoaded();
-      if (!service.catchUp(CATALOGUE)) {
+      if (!catchUp(CATALOGUE)) {
         throw Refusals.notReady("the queue definitions could not be read in time");
       }
-      if (queues().isDamaged(name)) {
+      if (queues.isDamaged(name)) {
         throw Refusals.damagedDefinition(name);
       }
-      queue = queues().find(name);
+      queue = queues.find(name);
     }
     return queue;
   }
@@ -161,13 +181,13 @@ public record QueueLookup(NodeService service) {
   /// Like [#known], for a valid name that the call may go on to create. Such a name is usually new,
   /// which one read can confirm, whereas [#known] would read the versions of all queues.
   public @Nullable ServedQueue knownUnlessNew(String name) {
-    boolean unknown = queues().isLoaded() && queues().find(name) == null;
-    return unknown && service.isAbsent(name, CATALOGUE) ? null : known(name);
+    boolean unknown = queues.isLoaded() && queues.find(name) == null;
+    return unknown && follower.isAbsent(name, CATALOGUE) ? null : known(name);
   }
 
   /// @throws ReplyException if this node has not read the catalogue yet
   public void checkLoaded() {
-    if (!queues().isLoaded()) {
+    if (!queues.isLoaded()) {
       throw Refusals.notReady();
     }
   }

@@ -375,7 +375,7 @@ final class ClusterConnection implements AutoCloseable {
 
   /// Serves the calls that other nodes forward.
   void serve(NodeService opened, CallHandlers handlers) {
-    server.memory().shareAmong(opened);
+    server.memory().shareAmong(opened.queues(), opened.pools().deliveries());
     server.serve(
         new Api(
             handlers,

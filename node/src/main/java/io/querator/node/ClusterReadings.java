@@ -55,12 +55,12 @@ final class ClusterReadings {
         "Partitions that have no owner, or are failing or unreachable. Take the maximum"
             + " over nodes.",
         service::unservedPartitions);
-    showSeeds(metrics, service::seeds);
+    showSeeds(metrics, service.clusterFindings()::seeds);
     metrics.gauge(
         "cluster_seed_majority_on_one_machine",
         "1 if one machine holds a majority of the seed nodes, according to cluster.machine, and otherwise 0.",
         () ->
-            service.clusterFindings().stream()
+            service.clusterFindings().all().stream()
                 .filter(one -> one.finding().kind().equals(SharedMachine.KIND))
                 .count());
     showLoad(metrics, service, settings.queuesMax());
@@ -100,7 +100,7 @@ final class ClusterReadings {
         "queue",
         () ->
             service.load().stream()
-                .flatMap(load -> service.loads().busiestQueues(load).stream())
+                .flatMap(load -> service.clusterFindings().loads().busiestQueues(load).stream())
                 .limit(queuesMax)
                 .collect(Collectors.toMap(QueueLoad::queue, QueueLoad::use)));
   }

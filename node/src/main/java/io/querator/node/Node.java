@@ -5,6 +5,7 @@ import static java.util.Objects.requireNonNull;
 import io.querator.access.AccessData;
 import io.querator.api.Api;
 import io.querator.api.CallHandlers;
+import io.querator.api.field.Deadlines;
 import io.querator.api.outbox.OutboxCalls;
 import io.querator.api.push.PushTask;
 import io.querator.api.push.PushWatch;
@@ -275,7 +276,7 @@ public final class Node implements AutoCloseable {
   }
 
   private Outboxes createOutboxes(Core core, Databases databases) {
-    OutboxCalls calls = new OutboxCalls(core.service(), core.quotas());
+    OutboxCalls calls = Wiring.outboxCalls(core.service(), core.quotas());
     MemoryPool pool = core.server().memory().pool();
     Outboxes outboxes =
         new Outboxes(
@@ -294,16 +295,18 @@ public final class Node implements AutoCloseable {
 
   private static void startPushing(NodeService opened, Pushers pushing, Api calls) {
     if (!pushing.local().allowed().isNone()) {
-      PushTask.schedule(opened, queue -> pushing.start(calls, queue));
+      Deadlines deadlines = new Deadlines(opened.clock());
+      opened.schedule(
+          new PushTask(opened.definitions(), deadlines, queue -> pushing.start(calls, queue)));
     }
-    opened.schedule(new PushWatch(opened, pushing.local()));
+    opened.schedule(new PushWatch(opened.stats(), opened.calendar(), pushing.local()));
   }
 
   /// Gives both listeners their handlers. Clients' calls are refused until [Phase#SERVING].
   private Api serveCalls(Core core, Outboxes outboxes, Pushers pushing) {
     NodeService opened = core.service();
     ClusterConnection connection = core.cluster();
-    core.server().memory().shareAmong(opened);
+    core.server().memory().shareAmong(opened.queues(), opened.pools().deliveries());
     pools.addAll(opened.pools().all());
     pools.addAll(List.of(core.server().memory().pool(), connection.pool(), pushing.pool()));
     metrics.observe(pools, settings.metrics());
@@ -369,9 +372,16 @@ public final class Node implements AutoCloseable {
   }
 
   private void startSelfCheck(Core core) {
+    NodeService opened = core.service();
     SelfCheck check =
         new SelfCheck(
-            core.cluster().checks(), core.service(), settings.data(), settings.cluster().lease());
+            core.cluster().checks(),
+            opened.member(),
+            opened.queues(),
+            opened.hangDetector(),
+            opened.clusterFindings(),
+            settings.data(),
+            settings.cluster().lease());
     connectors.push(check::close);
     findings.add(check::findings);
     health.unreadyIf(() -> check.unready().map(Finding::kind));
@@ -476,7 +486,7 @@ public final class Node implements AutoCloseable {
             OpenApi.PATH,
             OpenApi.page(),
             BacklogPage.PATH + "*",
-            new BacklogPage(() -> service, keys),
+            new BacklogPage(this::backlog, keys),
             "/metrics",
             metricsPage());
     return new HttpApi(
@@ -496,11 +506,23 @@ public final class Node implements AutoCloseable {
         : page;
   }
 
+  private BacklogPage.@Nullable Source backlog() {
+    NodeService serving = service;
+    return serving == null
+        ? null
+        : new BacklogPage.Source(Wiring.queueLookup(serving), serving.stats(), serving.calendar());
+  }
+
   private Page.Content cluster() {
     NodeService serving = service;
     return serving == null
         ? ClusterPage.starting(Services.owner(settings), findings.current())
-        : ClusterPage.of(serving, health.health());
+        : ClusterPage.of(
+            serving.member(),
+            serving.queues(),
+            serving.clusterFindings(),
+            serving.missing(),
+            health.health());
   }
 
   NodeMetrics metrics() {

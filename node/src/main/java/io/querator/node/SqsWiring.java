@@ -2,7 +2,7 @@ package io.querator.node;
 
 import io.querator.api.Api;
 import io.querator.api.Refusals;
-import io.querator.api.queue.QueueDirectory;
+import io.querator.api.wiring.Wiring;
 import io.querator.connectors.sqs.SqsAdapter;
 import io.querator.connectors.sqs.SqsAuthenticator;
 import io.querator.connectors.sqs.SqsSettings;
@@ -33,7 +33,7 @@ final class SqsWiring {
     backend =
         new SqsAdapter.Backend(
             api,
-            new QueueDirectory(service),
+            Wiring.queueDirectory(service),
             new SqsSettings(settings.sqs().url(), settings.sqs().account(), node));
   }
 

@@ -1,6 +1,5 @@
 package io.querator.service;
 
-import io.querator.cluster.NodeId;
 import io.querator.cluster.NodeLoad;
 import io.querator.cluster.Ownership;
 import io.querator.cluster.Release;
@@ -34,10 +33,8 @@ import io.querator.service.job.JobLocator;
 import io.querator.service.join.JoinWatch;
 import io.querator.service.lease.ForwardedLeases;
 import io.querator.service.lease.GiveBacks;
-import io.querator.service.lease.LeasePeers.Answer;
 import io.querator.service.lease.ReadyHints;
-import io.querator.service.lease.WaitingCall;
-import io.querator.service.lease.WaitingClients;
+import io.querator.service.lease.RemoteWaiters;
 import io.querator.service.ownership.ClusterAssignment;
 import io.querator.service.ownership.DatabaseFailovers;
 import io.querator.service.ownership.DividedLimits;
@@ -60,12 +57,10 @@ import io.querator.service.stats.ClusterFindings;
 import io.querator.service.stats.ClusterStats;
 import io.querator.service.stats.DamageFindings;
 import io.querator.service.stats.Findings;
-import io.querator.service.stats.NodeLoads;
 import io.querator.service.stats.RecentWork;
-import io.querator.service.stats.SeedStatus;
 import io.querator.service.stats.SlowStorages;
 import io.querator.service.stats.StorageHeartbeats;
-import io.querator.service.stats.StorageTrouble;
+import io.querator.service.stats.StorageTroubles;
 import io.querator.service.transfer.DroppedItems;
 import io.querator.service.transfer.QueueRuns;
 import io.querator.service.transfer.TransferCalls;
@@ -73,7 +68,6 @@ import io.querator.service.transfer.TransferDirectory;
 import io.querator.storage.Micros;
 import io.querator.storage.PartitionKey;
 import io.querator.storage.SetupRisk;
-import io.querator.storage.StorageException;
 import io.querator.storage.catalog.Catalogue;
 import java.security.SecureRandom;
 import java.time.Duration;
@@ -83,18 +77,19 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
-import java.util.concurrent.Future;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
-import java.util.function.Predicate;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// The entry point of this module. It creates and connects the components that serve a node's
-/// queues, and starts and stops them. Thread-safe.
+/// Creates and connects the components that serve a node's queues, and starts and stops them.
+/// Thread-safe.
+///
+/// Only the code that wires a node uses this class. It passes each handler the components that the
+/// handler needs.
 ///
 /// [CatalogueFollower] keeps [Queues] up to date with the stored queue definitions, which
 /// [QueueDefinitions] changes. [ClusterAssignment] decides which partitions this node opens. A
@@ -130,7 +125,7 @@ public final class NodeService implements AutoCloseable {
   private final PartitionMoves moves;
   private final Relocations relocations;
   private final Redrives redrives;
-  private final JoinWatch joins = new JoinWatch(this);
+  private final JoinWatch joins;
   private final QueueRuns runs;
   private final TransferCalls transfers;
   private final PartitionOpener opener;
@@ -139,12 +134,13 @@ public final class NodeService implements AutoCloseable {
   private final StorageHeartbeats heartbeats;
   private final HistoryLosses losses;
   private final SlowStorages slow = new SlowStorages();
+  private final StorageTroubles troubles;
   private final Findings findings = new Findings();
   private final ClusterAssignment assignment;
   private final NodePeers peers;
   private final PartitionRouter router;
   private final OwnerTasks ownerTasks;
-  private final WaitingClients clients;
+  private final RemoteWaiters waiters;
   private final ReadyHints hints;
   private final GiveBacks giveBacks;
   private final ForwardedLeases forwardedLeases;
@@ -185,8 +181,8 @@ public final class NodeService implements AutoCloseable {
     peers = setup.membership().peers();
     router = new PartitionRouter(peers, clock);
     ownerTasks = new OwnerTasks(thread, queues, clock);
-    clients = new WaitingClients(clock, this::yieldsOn);
     hints = new ReadyHints(queues, peers);
+    waiters = new RemoteWaiters(queues, peers, hints, clock);
     giveBacks = new GiveBacks(peers, clock);
     forwardedLeases = new ForwardedLeases(queues, peers, giveBacks, clock);
     missing = new MissingPartitions(storages, queues, thread);
@@ -195,8 +191,8 @@ public final class NodeService implements AutoCloseable {
     findings.add(clocks::findings);
     heartbeats = new StorageHeartbeats(thread, storages, clocks);
     stats = new ClusterStats(peers, clock, heartbeats::unavailable);
-    clusterFindings = new ClusterFindings(this, thread, storages);
     losses = new HistoryLosses(clock);
+    troubles = new StorageTroubles(heartbeats, slow, losses);
     items = new ItemReader(clock, pools.deliveries());
     jobs = new JobLocator(peers, pools.deliveries(), clock);
 
@@ -205,7 +201,8 @@ public final class NodeService implements AutoCloseable {
     queues.beforeRemoval(missingDefinitions::removing);
     findings.add(missingDefinitions::findings);
     TransferDirectory directory =
-        new TransferDirectory(queues, this::catchUp, missingDefinitions::mayReturn);
+        new TransferDirectory(
+            queues, timeout -> follower().catchUp(timeout), missingDefinitions::mayReturn);
     transfers =
         new TransferCalls(directory, admission, router, clock, droppedItems, this::allNodesAreNew);
     runs = new QueueRuns(queues, admission);
@@ -230,6 +227,16 @@ public final class NodeService implements AutoCloseable {
     redrives =
         new Redrives(
             queues, jobs, admission, items, new RedriveRecords(catalogue, follower), clock);
+    joins =
+        new JoinWatch(
+            queues,
+            peers,
+            stats,
+            definitions,
+            follower,
+            missingDefinitions,
+            pools.deliveries(),
+            clock);
     orphanCleaner = new OrphanCleaner(storages, catalogue, stored, follower);
     findings.add(orphanCleaner::findings);
     findings.add(queues.damaged()::findings);
@@ -237,6 +244,17 @@ public final class NodeService implements AutoCloseable {
     opener.connect(assignment, seals::found);
     member = setup.membership().join().apply(assignment);
     assignment.join(member);
+    clusterFindings =
+        new ClusterFindings(
+            thread,
+            storages,
+            queues,
+            findings,
+            troubles,
+            member,
+            assignment,
+            peers,
+            definitions.partitionsMax());
   }
 
   private PartitionContext createContext(Setup setup, DatabaseClocks databaseClocks) {
@@ -279,7 +297,7 @@ public final class NodeService implements AutoCloseable {
             assignment,
             peers,
             peers,
-            clients,
+            waiters.clients(),
             hints,
             giveBacks,
             forwardedLeases,
@@ -356,46 +374,17 @@ public final class NodeService implements AutoCloseable {
     return findings;
   }
 
-  /// See [ClusterFindings#all].
-  public List<ClusterFindings.Reported> clusterFindings() {
-    return clusterFindings.all();
+  public ClusterFindings clusterFindings() {
+    return clusterFindings;
+  }
+
+  public StorageTroubles troubles() {
+    return troubles;
   }
 
   /// See [ClusterAssignment#load].
   public Optional<NodeLoad> load() {
     return assignment.load();
-  }
-
-  /// See [ClusterFindings#loads].
-  public NodeLoads loads() {
-    return clusterFindings.loads();
-  }
-
-  /// See [ClusterAssignment#find].
-  public Optional<QueuePartition> partition(PartitionKey key) {
-    return assignment.find(key);
-  }
-
-  /// See [ClusterFindings#nodeFailsCheckIf].
-  public void nodeFailsCheckIf(Predicate<NodeId> condition) {
-    clusterFindings.nodeFailsCheckIf(condition);
-  }
-
-  /// See [ClusterFindings#isUnreachable].
-  public boolean isUnreachable(NodeId node) {
-    return clusterFindings.isUnreachable(node);
-  }
-
-  /// See [ClusterFindings#seeds].
-  public SeedStatus seeds() {
-    return clusterFindings.seeds();
-  }
-
-  /// Returns the problems that this node currently has with its storages.
-  public List<StorageTrouble> troubles() {
-    return Stream.of(heartbeats.troubles(), slow.troubles(), losses.troubles())
-        .flatMap(List::stream)
-        .toList();
   }
 
   /// Returns the error message of each storage whose last heartbeat failed, by storage name.
@@ -426,107 +415,6 @@ public final class NodeService implements AutoCloseable {
   /// Completes when the catalogue has been read for the first time after [#start()].
   public CompletableFuture<?> whenQueuesKnown() {
     return follower.whenQueuesKnown();
-  }
-
-  /// Reloads the definition of a queue that another node has changed.
-  ///
-  /// @return completes when the resulting work, such as opening new partitions, is done, or after
-  ///   `timeout`. It says whether this node has the new definition, even if a partition is still
-  ///   busy or down. If the catalogue is unavailable, the [CatalogueFollower] logs that, and keeps
-  ///   retrying
-  public CompletableFuture<Boolean> hear(String queue, Duration timeout) {
-    CompletableFuture<CatalogueFollower.Followed> followed = follower.changedElsewhere(queue);
-    return followed
-        .thenCompose(CatalogueFollower.Followed::done)
-        .exceptionallyCompose(e ->
-            e.getCause() instanceof StorageException.Unavailable
-                ? CompletableFuture.completedFuture(null)
-                : CompletableFuture.failedFuture(e))
-        .completeOnTimeout(null, timeout.toMillis(), TimeUnit.MILLISECONDS)
-        .thenApply(_ -> followed.state() == Future.State.SUCCESS);
-  }
-
-  CompletableFuture<?> catchUp() {
-    return follower.catchUp();
-  }
-
-  /// Checks the catalogue for queues that this node does not know yet, because another node has
-  /// just created them. Blocks.
-  ///
-  /// @return true if this node now knows every queue that existed at the time of the call, or false
-  ///   if the timeout has passed first
-  public boolean catchUp(Duration timeout) {
-    try {
-      catchUp().get(timeout.toMillis(), TimeUnit.MILLISECONDS);
-      return true;
-    } catch (TimeoutException e) {
-      return false;
-    } catch (InterruptedException e) {
-      Thread.currentThread().interrupt();
-      return false;
-    } catch (ExecutionException e) {
-      throw new IllegalStateException("what is read is a value", e);
-    }
-  }
-
-  /// Returns whether the catalogue confirms within `timeout` that it has no such queue. Unlike
-  /// [#catchUp(Duration)], each call makes a read of its own, but only of that name.
-  public boolean isAbsent(String queue, Duration timeout) {
-    return follower.isAbsent(queue, timeout);
-  }
-
-  /// Returns whether the catalogue confirms within `timeout` that this node has the latest
-  /// definition of a queue. It makes one read of that name.
-  public boolean isCurrent(ServedQueue queue, Duration timeout) {
-    return follower.isCurrent(queue, timeout);
-  }
-
-  // Messages from other nodes
-
-  /// Registers a lease request that waits on `node`, and returns whether it may wait. A client may
-  /// only have one waiting request per queue in the whole cluster.
-  ///
-  /// @param token identifies the request, see [WaitingCall]
-  /// @param age how long the request has been waiting, in microseconds
-  /// @param left how much longer it waits at most, in microseconds
-  public Answer register(
-      NodeId node, String queue, String client, long token, long age, long left) {
-    long now = Micros.of(clock.instant());
-    long begun = now - Math.max(0, age);
-    return clients.begin(
-        node, new WaitingCall(queue, client, token, begun, now + Math.max(0, left)));
-  }
-
-  /// Removes the registration of a lease request that has stopped waiting on `node`.
-  ///
-  /// @param token identifies the request, see [WaitingCall]
-  public void unregister(NodeId node, String queue, String client, long token) {
-    clients.end(node, queue, client, token);
-  }
-
-  /// Returns whether this node lets a client's lease request wait on another node. See
-  /// [io.querator.service.lease.WaiterRegistrations#yields].
-  ///
-  /// @param age how long that request has been waiting, in microseconds
-  public boolean yields(String queue, String client, long age) {
-    return yieldsSince(queue, client, Micros.of(clock.instant()) - Math.max(0, age));
-  }
-
-  private Answer yieldsOn(@Nullable NodeId node, WaitingCall call) {
-    if (node != null) {
-      return peers.yields(node, call);
-    }
-    return yieldsSince(call.queue(), call.client(), call.begun()) ? Answer.YES : Answer.NO;
-  }
-
-  private boolean yieldsSince(String queue, String client, long begun) {
-    ServedQueue served = queues.find(queue);
-    return served == null || served.yields(client, begun);
-  }
-
-  /// Records how many lease requests wait for a queue on `node`, so that this node sends it hints.
-  public void nodeWaits(NodeId node, String queue, int calls) {
-    hints.nodeWaits(node, queue, calls);
   }
 
   /// Records what another node has reported about the waiting items of a partition that it owns.
@@ -565,6 +453,14 @@ public final class NodeService implements AutoCloseable {
 
   public AdmissionRules admission() {
     return admission;
+  }
+
+  public CatalogueFollower follower() {
+    return follower;
+  }
+
+  public RemoteWaiters waiters() {
+    return waiters;
   }
 
   public ForwardedLeases forwardedLeases() {

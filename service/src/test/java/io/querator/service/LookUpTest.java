@@ -47,7 +47,7 @@ class LookUpTest {
     String name = other.queue(1).name();
 
     CompletableFuture<Boolean> known =
-        service.node.catchUp().thenApply(_ -> service.node.queues().find(name) != null);
+        service.node.follower().catchUp().thenApply(_ -> service.node.queues().find(name) != null);
     reading.await();
 
     assertThat(known).isNotDone();
@@ -64,7 +64,7 @@ class LookUpTest {
       released.join();
     });
     QueueRecord first = other.queue(1).record();
-    CompletableFuture<?> earlier = service.node.catchUp();
+    CompletableFuture<?> earlier = service.node.follower().catchUp();
     read.join();
     QueueRecord second = first.with(first.definition());
     assertThat(shared.replace(second)).isTrue();
@@ -73,11 +73,11 @@ class LookUpTest {
     catalogue.afterVersions(checks::incrementAndGet);
 
     CompletableFuture<QueueRecord> known =
-        service.node.catchUp().thenApply(_ -> service.find(first.name()).record());
+        service.node.follower().catchUp().thenApply(_ -> service.find(first.name()).record());
     await()
         .atMost(Duration.ofSeconds(50))
         .until(() -> {
-          var _ = service.node.catchUp();
+          var _ = service.node.follower().catchUp();
           return checks.get() >= 2;
         });
     released.complete(true);
@@ -96,7 +96,7 @@ class LookUpTest {
     });
     String name = other.queue(1).name();
 
-    service.node.catchUp().join();
+    service.node.follower().catchUp().join();
 
     assertThat(service.find(name)).isNotNull();
     assertThat(readings).hasValueGreaterThan(2);
@@ -110,8 +110,8 @@ class LookUpTest {
     Set<CompletableFuture<?>> futures = Collections.newSetFromMap(new IdentityHashMap<>());
 
     for (int call = 0; call < 100; call++) {
-      assertThat(service.node.catchUp(Duration.ofMillis(1))).isFalse();
-      futures.add(service.node.catchUp());
+      assertThat(service.node.follower().catchUp(Duration.ofMillis(1))).isFalse();
+      futures.add(service.node.follower().catchUp());
     }
 
     assertThat(futures)
@@ -129,9 +129,10 @@ class LookUpTest {
     AtomicInteger reads = new AtomicInteger();
     catalogue.beforeReading(reads::incrementAndGet);
 
-    assertThat(service.node.isAbsent("new", Duration.ofMinutes(1))).isTrue();
+    assertThat(service.node.follower().isAbsent("new", Duration.ofMinutes(1))).isTrue();
     assertThat(reads).hasValue(1);
-    assertThat(service.node.isAbsent(other.queue(1).name(), Duration.ofMinutes(1))).isFalse();
+    assertThat(service.node.follower().isAbsent(other.queue(1).name(), Duration.ofMinutes(1)))
+        .isFalse();
   }
 
   @Test
@@ -139,11 +140,11 @@ class LookUpTest {
     catalogue.beforeReading(() -> {
       throw new StorageException.Unavailable("down", null);
     });
-    assertThat(service.node.isAbsent("new", Duration.ofMinutes(1))).isFalse();
+    assertThat(service.node.follower().isAbsent("new", Duration.ofMinutes(1))).isFalse();
 
     CompletableFuture<Boolean> released = new CompletableFuture<>();
     catalogue.beforeReading(released::join);
-    assertThat(service.node.isAbsent("new", Duration.ofMillis(1))).isFalse();
+    assertThat(service.node.follower().isAbsent("new", Duration.ofMillis(1))).isFalse();
     released.complete(true);
   }
 }

@@ -65,7 +65,7 @@ class StorageAwayTest {
       first.off();
       assertThat(catalogue.delete("q", service.find("q").record().version())).isTrue();
 
-      assertThat(service.node.hear("q", Duration.ofMinutes(1)))
+      assertThat(service.node.follower().hear("q", Duration.ofMinutes(1)))
           .succeedsWithin(Duration.ofMinutes(1))
           .isEqualTo(false);
 

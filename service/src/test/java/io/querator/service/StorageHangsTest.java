@@ -89,7 +89,7 @@ class StorageHangsTest {
     try (TestService own = new TestService(storages, gated).started()) {
       gated.afterCreating(() -> {
         second.begin();
-        own.node.catchUp().join();
+        own.node.follower().catchUp().join();
       });
 
       CompletableFuture<DefinitionResult> created =
@@ -231,7 +231,7 @@ class StorageHangsTest {
     service.started();
     ServedQueue queue = service.queue(3);
     first.begin();
-    CompletableFuture<?> change = service.node.hear(queue.name(), Duration.ofMinutes(1));
+    CompletableFuture<?> change = service.node.follower().hear(queue.name(), Duration.ofMinutes(1));
     await().until(() -> first.waiting() > 0);
     PartitionSlot other = on("third", queue);
     third.off();

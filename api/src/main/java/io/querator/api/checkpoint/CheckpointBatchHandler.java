@@ -24,7 +24,6 @@ import io.querator.client.message.QueueCheckpointRequest;
 import io.querator.queue.Command;
 import io.querator.queue.Outcome;
 import io.querator.queue.checkpoint.WriteResult;
-import io.querator.service.NodeService;
 import io.querator.service.ServedQueue;
 import io.querator.service.routing.PartitionSlot;
 import io.querator.storage.state.checkpoint.CheckpointRecord;
@@ -35,7 +34,7 @@ import java.util.List;
 
 /// Handles `queue.checkpoint.batch`. Each entry becomes the command of a single call, so the
 /// partition limits, checks and refuses the entries one by one.
-record CheckpointBatchHandler(NodeService service, CheckpointHandler single) {
+record CheckpointBatchHandler(QueueLookup queues, Deadlines deadlines, CheckpointHandler single) {
   private static final Address<QueueCheckpointBatchRequest> ADDRESS =
       new Address<>(
           QueueCheckpointBatchRequest::getQueueName,
@@ -48,25 +47,25 @@ record CheckpointBatchHandler(NodeService service, CheckpointHandler single) {
       new Outcome.NotExecuted<>(Outcome.Reason.DELETED);
 
   /// Returns the handler, which executes the call on the owner of its partition.
-  CallHandler<QueueCheckpointBatchRequest, QueueCheckpointBatchResponse> onOwner(Routes routes) {
+  CallHandler<QueueCheckpointBatchRequest, QueueCheckpointBatchResponse> onOwner(
+      Routes routes, PartitionOfIds byIds, Placements placements) {
     var routed = routes.toOwner(Call.QUEUE_CHECKPOINT_BATCH, ADDRESS, this::handle);
-    return new PartitionOfIds(new QueueLookup(service))
-        .ofBatch(
-            ADDRESS,
-            batch -> batch.getItemsList().stream().map(QueueCheckpointRequest::getId).toList(),
-            new Placements(service).ofRequest(ADDRESS, routed));
+    return byIds.ofBatch(
+        ADDRESS,
+        batch -> batch.getItemsList().stream().map(QueueCheckpointRequest::getId).toList(),
+        placements.ofRequest(ADDRESS, routed));
   }
 
   private QueueCheckpointBatchResponse handle(
       QueueCheckpointBatchRequest request, RequestContext context) {
-    ServedQueue queue = new QueueLookup(service).find(request.getQueueName(), context.access());
+    ServedQueue queue = queues.find(request.getQueueName(), context.access());
     PartitionSlot slot = QueueLookup.partition(queue, request.getPartition());
     Duration timeout = RequestTimeout.ofWorker(request.getRequestTimeout());
     if (request.getItemsCount() == 0 || request.getItemsCount() > Limits.CHECKPOINT_BATCH_MAX) {
       throw Refusals.invalid(
           "items is invalid; a batch must have 1 to " + Limits.CHECKPOINT_BATCH_MAX + " entries");
     }
-    long deadline = new Deadlines(service.clock()).of(context, timeout);
+    long deadline = deadlines.of(context, timeout);
     return write(new Target(queue, slot, context, deadline), request.getItemsList());
   }
 

@@ -28,7 +28,6 @@ import io.querator.queue.budget.Reservation;
 import io.querator.queue.checkpoint.CheckpointReader;
 import io.querator.queue.checkpoint.CheckpointRequest;
 import io.querator.queue.checkpoint.WriteResult;
-import io.querator.service.NodeService;
 import io.querator.service.ServedQueue;
 import io.querator.service.routing.PartitionSlot;
 import io.querator.storage.state.checkpoint.CheckpointIndex;
@@ -43,20 +42,28 @@ import java.util.OptionalInt;
 /// Handles `queue.checkpoint`.
 final class CheckpointHandler implements CallHandler<QueueCheckpointRequest, Checkpoint> {
 
-  private final NodeService service;
   private final QueueLookup queues;
   private final Deadlines deadlines;
+  private final CheckpointUse checkpointUse;
+  private final RefusedIds refusedIds;
   private final RecentGiveBacks giveBacks;
   private final PartitionCall<QueueCheckpointRequest, Checkpoint> partition;
 
   /// The partition on this node that a call writes to.
   record Target(ServedQueue queue, PartitionSlot slot, RequestContext context, long deadline) {}
 
-  CheckpointHandler(NodeService service, Routes routes, RecentGiveBacks giveBacks) {
+  CheckpointHandler(
+      QueueLookup queues,
+      Deadlines deadlines,
+      Routes routes,
+      CheckpointUse checkpointUse,
+      RefusedIds refusedIds,
+      RecentGiveBacks giveBacks) {
+    this.queues = queues;
+    this.deadlines = deadlines;
+    this.checkpointUse = checkpointUse;
+    this.refusedIds = refusedIds;
     this.giveBacks = giveBacks;
-    this.service = service;
-    queues = new QueueLookup(service);
-    deadlines = new Deadlines(service.clock());
     partition =
         routes.onPartitions(
             Call.QUEUE_CHECKPOINT, QueueCheckpointRequest::getQueueName, this::handleIn);
@@ -95,8 +102,7 @@ final class CheckpointHandler implements CallHandler<QueueCheckpointRequest, Che
   /// Returns the command for a request whose fields are valid, if its job may use checkpoints.
   Command<WriteResult> command(Target target, QueueCheckpointRequest request) {
     ItemId id = ItemSearches.id(request.getId());
-    new CheckpointUse(service)
-        .check(target.queue(), target.slot(), request.getId(), target.deadline());
+    checkpointUse.check(target.queue(), target.slot(), request.getId(), target.deadline());
     var checkpoint =
         new CheckpointRecord(kind(request), request.getName(), request.getValue(), 0)
             .with(new Round(request.getLoop(), request.getRound(), request.getFinished()));
@@ -126,7 +132,7 @@ final class CheckpointHandler implements CallHandler<QueueCheckpointRequest, Che
   private ReplyException notLeased(Target target, String id) {
     var refused =
         new RefusedIds.Request(target.queue(), target.slot(), "checkpointed", target.deadline());
-    return new RefusedIds(service.items()).explain(refused, List.of(ItemSearches.id(id)));
+    return refusedIds.explain(refused, List.of(ItemSearches.id(id)));
   }
 
   /// Returns empty if the lease has just ended, or if the partition does not answer.

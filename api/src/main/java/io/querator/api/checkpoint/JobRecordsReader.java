@@ -3,12 +3,10 @@ package io.querator.api.checkpoint;
 import io.querator.api.QueueLookup;
 import io.querator.api.ReplyException;
 import io.querator.api.RequestContext;
-import io.querator.api.route.Routes;
 import io.querator.client.message.QueueCheckpointsRequest;
 import io.querator.client.message.QueueCheckpointsResponse;
 import io.querator.client.message.StorageItem;
 import io.querator.queue.budget.Reservation;
-import io.querator.service.NodeService;
 import io.querator.service.ServedQueue;
 import io.querator.storage.StorageException;
 import java.util.Optional;
@@ -18,9 +16,9 @@ public final class JobRecordsReader {
   private final QueueLookup queues;
   private final ListCheckpointsHandler checkpoints;
 
-  public JobRecordsReader(NodeService service, Routes routes) {
-    queues = new QueueLookup(service);
-    checkpoints = new ListCheckpointsHandler(service, routes);
+  public JobRecordsReader(QueueLookup queues, ListCheckpointsHandler checkpoints) {
+    this.queues = queues;
+    this.checkpoints = checkpoints;
   }
 
   /// Returns empty if the item has no checkpoints, or if the caller cannot read them now.

@@ -24,7 +24,6 @@ import io.querator.queue.budget.MemoryPool;
 import io.querator.queue.budget.Reservation;
 import io.querator.queue.checkpoint.CheckpointReader;
 import io.querator.queue.checkpoint.CheckpointRequest;
-import io.querator.service.NodeService;
 import io.querator.service.ServedQueue;
 import io.querator.service.job.Job;
 import io.querator.service.job.PartitionJobs;
@@ -42,7 +41,7 @@ import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /// Handles `queue.checkpoints`.
-final class ListCheckpointsHandler
+public final class ListCheckpointsHandler
     implements CallHandler<QueueCheckpointsRequest, QueueCheckpointsResponse> {
   private static final int PAGE_ITEMS = 1_000;
   private static final long PAGE_BYTES = 1 << 20;
@@ -54,15 +53,22 @@ final class ListCheckpointsHandler
   /// A pivot is the number of the first checkpoint of a page.
   private static final Pattern PIVOT = Pattern.compile("[0-9]{0,10}");
 
-  private final NodeService service;
   private final QueueLookup queues;
   private final Deadlines deadlines;
+  private final JobRoutes jobs;
+  private final CheckpointUse checkpointUse;
   private final PartitionCall<QueueCheckpointsRequest, QueueCheckpointsResponse> partition;
 
-  ListCheckpointsHandler(NodeService service, Routes routes) {
-    this.service = service;
-    queues = new QueueLookup(service);
-    deadlines = new Deadlines(service.clock());
+  public ListCheckpointsHandler(
+      QueueLookup queues,
+      Deadlines deadlines,
+      Routes routes,
+      JobRoutes jobs,
+      CheckpointUse checkpointUse) {
+    this.queues = queues;
+    this.deadlines = deadlines;
+    this.jobs = jobs;
+    this.checkpointUse = checkpointUse;
     partition =
         routes.onPartitions(
             Call.QUEUE_CHECKPOINTS, QueueCheckpointsRequest::getQueueName, this::handleIn);
@@ -95,8 +101,7 @@ final class ListCheckpointsHandler
       }
     }
     PartitionSlot slot =
-        new JobRoutes(service)
-            .partitionOf(queue, id, context, TIMEOUT)
+        jobs.partitionOf(queue, id, context, TIMEOUT)
             .orElseThrow(() -> CheckpointUse.orKeepsNothing(queue, missing));
     return partition.on(queue, slot, request, context, TIMEOUT);
   }
@@ -117,7 +122,7 @@ final class ListCheckpointsHandler
                 ? index(queue, slot, id, deadline)
                 : indexOf(queue, slot, failed.origin(), deadline);
     if (failed == null) {
-      new CheckpointUse(service).check(queue, slot, request.getId(), deadline);
+      checkpointUse.check(queue, slot, request.getId(), deadline);
     }
     CheckpointIndex index = indexes.get();
     if (open == null) {
@@ -203,8 +208,7 @@ final class ListCheckpointsHandler
       return leased.get();
     }
     Job job =
-        JobRoutes.value(slot.index(), service.jobs().in(queue, slot, deadline).locate(List.of(id)))
-            .get(id);
+        JobRoutes.value(slot.index(), jobs.in(queue, slot, deadline).locate(List.of(id))).get(id);
     if (job == null) {
       checkStillOwned(slot, slot.partition(deadline));
       throw Refusals.noItem(id.toString());
@@ -220,8 +224,8 @@ final class ListCheckpointsHandler
 
   private FailedJobRecord failedJob(
       ServedQueue queue, PartitionSlot slot, ItemId id, RequestContext context, long deadline) {
-    PartitionJobs jobs = service.jobs().in(queue, slot, deadline);
+    PartitionJobs here = jobs.in(queue, slot, deadline);
     return FailedJobRecord.of(
-        new FailedJobRecord.Lookup(slot.index(), jobs, queues.reader(queue, context)), id);
+        new FailedJobRecord.Lookup(slot.index(), here, queues.reader(queue, context)), id);
   }
 }

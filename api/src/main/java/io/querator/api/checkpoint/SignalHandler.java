@@ -24,7 +24,6 @@ import io.querator.queue.ItemId;
 import io.querator.queue.JobCommand;
 import io.querator.queue.checkpoint.CheckpointRequest;
 import io.querator.queue.checkpoint.WriteResult;
-import io.querator.service.NodeService;
 import io.querator.service.ServedQueue;
 import io.querator.service.job.Job;
 import io.querator.service.job.PartitionJobs;
@@ -39,17 +38,25 @@ import org.jspecify.annotations.Nullable;
 /// Handles `queue.signal`.
 final class SignalHandler implements CallHandler<QueueSignalRequest, Checkpoint> {
 
-  private final NodeService service;
   private final QueueLookup queues;
   private final Deadlines deadlines;
+  private final JobRoutes jobs;
+  private final CheckpointUse checkpointUse;
   private final AfterOutbox afterOutbox;
   private final PartitionCall<QueueSignalRequest, Checkpoint> partition;
 
-  SignalHandler(NodeService service, Routes routes, AfterOutbox afterOutbox) {
+  SignalHandler(
+      QueueLookup queues,
+      Deadlines deadlines,
+      Routes routes,
+      JobRoutes jobs,
+      CheckpointUse checkpointUse,
+      AfterOutbox afterOutbox) {
+    this.queues = queues;
+    this.deadlines = deadlines;
+    this.jobs = jobs;
+    this.checkpointUse = checkpointUse;
     this.afterOutbox = afterOutbox;
-    this.service = service;
-    queues = new QueueLookup(service);
-    deadlines = new Deadlines(service.clock());
     partition =
         routes.onPartitions(Call.QUEUE_SIGNAL, QueueSignalRequest::getQueueName, startingAt(null));
   }
@@ -67,7 +74,7 @@ final class SignalHandler implements CallHandler<QueueSignalRequest, Checkpoint>
     if (request.getAfterOutbox()) {
       afterOutbox.await(queue, request.getAlias(), context, timeout);
     }
-    JobRoutes jobs = new JobRoutes(service);
+
     if (request.getAlias().isEmpty()) {
       ItemId id = ItemSearches.id(request.getId());
       Supplier<ReplyException> missing =
@@ -117,15 +124,15 @@ final class SignalHandler implements CallHandler<QueueSignalRequest, Checkpoint>
     var signal =
         new CheckpointRecord(
             CheckpointRecord.Kind.SIGNAL, request.getName(), request.getValue(), 0);
-    PartitionJobs jobs = service.jobs().in(queue, slot, deadline);
+    PartitionJobs here = jobs.in(queue, slot, deadline);
     ItemId id = ItemSearches.id(request.getId());
-    new CheckpointUse(service).check(queue, slot, request.getId(), deadline);
+    checkpointUse.check(queue, slot, request.getId(), deadline);
     ItemId refused = null;
     while (true) {
       Job job =
           found != null && refused == null
               ? found
-              : JobRoutes.value(slot.index(), jobs.locate(List.of(id))).get(id);
+              : JobRoutes.value(slot.index(), here.locate(List.of(id))).get(id);
       if (job == null) {
         throw Refusals.noItem(request.getId());
       }

@@ -8,7 +8,6 @@ import io.querator.api.field.Deadlines;
 import io.querator.api.job.ItemSearches;
 import io.querator.api.job.JobRoutes;
 import io.querator.api.route.PartitionHandler;
-import io.querator.api.route.Routes;
 import io.querator.client.message.Checkpoint;
 import io.querator.client.message.QueueCheckpointsRequest;
 import io.querator.client.message.QueueCheckpointsResponse;
@@ -17,7 +16,6 @@ import io.querator.client.message.QueueRedriveResponse;
 import io.querator.queue.JobCommand;
 import io.querator.queue.budget.MemoryPool;
 import io.querator.queue.budget.Reservation;
-import io.querator.service.NodeService;
 import io.querator.service.ServedQueue;
 import io.querator.service.browse.ListedItem;
 import io.querator.service.routing.PartitionSlot;
@@ -37,12 +35,15 @@ public final class StepReruns
 
   private final QueueLookup queues;
   private final Deadlines deadlines;
+  private final JobRoutes jobs;
   private final ListCheckpointsHandler checkpoints;
 
-  public StepReruns(NodeService service, Routes routes) {
-    queues = new QueueLookup(service);
-    deadlines = new Deadlines(service.clock());
-    checkpoints = new ListCheckpointsHandler(service, routes);
+  public StepReruns(
+      QueueLookup queues, Deadlines deadlines, JobRoutes jobs, ListCheckpointsHandler checkpoints) {
+    this.queues = queues;
+    this.deadlines = deadlines;
+    this.jobs = jobs;
+    this.checkpoints = checkpoints;
   }
 
   public static ReplyException refusal(String reason) {
@@ -62,10 +63,7 @@ public final class StepReruns
     ListedItem job =
         JobRoutes.value(
                 slot.index(),
-                queues
-                    .service()
-                    .jobs()
-                    .in(queue, slot, deadline)
+                jobs.in(queue, slot, deadline)
                     .read(ItemSearches.id(origin), queues.reader(queue, context)))
             .filter(found ->
                 JobRules.rerunStep(found.phase(), !found.item().extra().chain().isUndone()))

@@ -2,7 +2,9 @@ package io.querator.api.dead;
 
 import io.querator.api.CallHandlers;
 import io.querator.api.QueueLookup;
+import io.querator.api.checkpoint.StepReruns;
 import io.querator.api.field.Deadlines;
+import io.querator.api.job.JobRoutes;
 import io.querator.api.route.Routes;
 import io.querator.client.Call;
 import io.querator.service.NodeService;
@@ -11,13 +13,28 @@ import io.querator.service.NodeService;
 public final class DeadLetterCalls {
   private DeadLetterCalls() {}
 
-  public static void register(CallHandlers.Builder calls, NodeService service, Routes routes) {
-    QueueLookup queues = new QueueLookup(service);
+  public static void register(
+      CallHandlers.Builder calls,
+      NodeService service,
+      QueueLookup queues,
+      Routes routes,
+      JobRoutes jobs,
+      StepReruns reruns) {
     Deadlines deadlines = new Deadlines(service.clock());
-    RedriveHandler redrive = new RedriveHandler(service, queues, deadlines, routes);
-    RedrivesHandler redrives = new RedrivesHandler(service, queues, deadlines);
+    RedriveHandler redrive =
+        new RedriveHandler(
+            queues,
+            deadlines,
+            routes,
+            jobs,
+            reruns,
+            service.redrives(),
+            service.definitions(),
+            service.stats());
+    RedrivesHandler redrives = new RedrivesHandler(queues, deadlines, service.definitions());
+    DeadLetterQueues deadQueues = new DeadLetterQueues(queues, deadlines, routes, service.items());
     DeadOverviewHandler overview =
-        new DeadOverviewHandler(service, queues, deadlines, routes, redrives);
+        new DeadOverviewHandler(queues, deadlines, routes, service.stats(), deadQueues, redrives);
 
     calls
         .onChange(Call.QUEUE_REDRIVE, redrive, redrive.part())

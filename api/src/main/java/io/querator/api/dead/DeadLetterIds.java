@@ -1,13 +1,12 @@
 package io.querator.api.dead;
 
 import io.querator.api.RequestContext;
-import io.querator.api.field.Deadlines;
 import io.querator.api.job.ItemSearches;
 import io.querator.api.job.JobRoutes;
 import io.querator.client.message.QueueRedriveRequest;
 import io.querator.queue.ItemId;
 import io.querator.queue.Outcome;
-import io.querator.service.NodeService;
+import io.querator.service.Queues;
 import io.querator.service.ServedQueue;
 import io.querator.service.job.Job;
 import io.querator.service.routing.Placed;
@@ -20,7 +19,7 @@ import java.util.stream.Stream;
 
 /// Replaces the origins in a redrive's `ids` with the ids that the items have in the dead-letter
 /// queue. Used by one call.
-record DeadLetterIds(NodeService service, ServedQueue deadQueue, RequestContext context) {
+record DeadLetterIds(Queues queues, JobRoutes jobs, ServedQueue deadQueue, RequestContext context) {
   /// How long a call waits for a job that has died, but is not in the dead-letter queue yet.
   private static final Duration ARRIVAL_TIMEOUT = Duration.ofSeconds(5);
 
@@ -55,7 +54,7 @@ record DeadLetterIds(NodeService service, ServedQueue deadQueue, RequestContext 
   /// A job is reported as dead a moment before it reaches the dead-letter queue.
   private void awaitArrivals(List<ItemId> ids, Map<ItemId, ItemId> current) {
     List<ItemId> expected =
-        service.queues().withDeadQueue(deadQueue.name()).stream()
+        queues.withDeadQueue(deadQueue.name()).stream()
             .flatMap(queue -> dead(queue, issuedBy(queue, ids)))
             .toList();
     // Without keep, a job that has arrived since the first lookup has left no trace in its queue.
@@ -74,14 +73,14 @@ record DeadLetterIds(NodeService service, ServedQueue deadQueue, RequestContext 
   private Stream<ItemId> dead(ServedQueue source, List<ItemId> ids) {
     if (ids.isEmpty()
         || !(locate(source, ids, ARRIVAL_TIMEOUT).outcome()
-            instanceof Outcome.Done<Map<ItemId, Job>>(var jobs))) {
+            instanceof Outcome.Done<Map<ItemId, Job>>(var found))) {
       return ids.stream();
     }
-    return jobs.entrySet().stream().filter(job -> job.getValue().hasDied()).map(Map.Entry::getKey);
+    return found.entrySet().stream().filter(job -> job.getValue().hasDied()).map(Map.Entry::getKey);
   }
 
   private Placed<Map<ItemId, Job>> locate(ServedQueue queue, List<ItemId> ids, Duration timeout) {
-    return service.jobs().locate(queue, ids, new Deadlines(service.clock()).of(context, timeout));
+    return jobs.tryLocate(queue, ids, context, timeout);
   }
 
   private static Map<ItemId, ItemId> letters(Placed<Map<ItemId, Job>> lookup) {

@@ -37,6 +37,7 @@ public final class DeadLetterQueues {
 
   private final QueueLookup queues;
   private final Deadlines deadlines;
+  private final ItemReader items;
   private final PartitionCall<StorageItemsSearchRequest, StorageItemsSearchResponse> search;
 
   /// By the name of the queue.
@@ -45,9 +46,11 @@ public final class DeadLetterQueues {
   /// @param since identifies the item, see [PartitionReport#headSince]
   private record FirstItem(long since, boolean isDead) {}
 
-  public DeadLetterQueues(QueueLookup queues, Deadlines deadlines, Routes routes) {
+  public DeadLetterQueues(
+      QueueLookup queues, Deadlines deadlines, Routes routes, ItemReader items) {
     this.queues = queues;
     this.deadlines = deadlines;
+    this.items = items;
     search =
         routes.onPartitions(
             Call.STORAGE_ITEMS_SEARCH, StorageItemsSearchRequest::getQueueName, this::firstIn);
@@ -118,8 +121,7 @@ public final class DeadLetterQueues {
         };
     long deadline = deadlines.of(context, TIMEOUT);
     Refusals.value(
-        slot.index(),
-        queues.service().items().list(queue, slot, ItemReader.Kind.READY, null, deadline, sink));
+        slot.index(), items.list(queue, slot, ItemReader.Kind.READY, null, deadline, sink));
     return answer.build();
   }
 }

@@ -16,11 +16,11 @@ import io.querator.client.message.DeadOverviewRequest;
 import io.querator.client.message.DeadOverviewResponse;
 import io.querator.client.message.DeadQueue;
 import io.querator.client.message.RedrivesListRequest;
-import io.querator.service.NodeService;
 import io.querator.service.ServedQueue;
 import io.querator.service.browse.ItemReader;
 import io.querator.service.browse.ListedItem;
 import io.querator.service.routing.PartitionSlot;
+import io.querator.service.stats.ClusterStats;
 import io.querator.service.stats.PartitionReport;
 import io.querator.service.stats.QueueStats;
 import java.util.Collection;
@@ -35,24 +35,25 @@ final class DeadOverviewHandler implements CallHandler<DeadOverviewRequest, Dead
   private static final int GROUPED_MAX = 10;
   private static final int REDRIVES_MAX = 20;
 
-  private final NodeService service;
   private final QueueLookup queues;
   private final Deadlines deadlines;
-  private final RedrivesHandler redrives;
+  private final ClusterStats clusterStats;
   private final DeadLetterQueues deadQueues;
+  private final RedrivesHandler redrives;
   private final PartitionCall<DeadOverviewRequest, DeadOverviewResponse> partition;
 
   DeadOverviewHandler(
-      NodeService service,
       QueueLookup queues,
       Deadlines deadlines,
       Routes routes,
+      ClusterStats clusterStats,
+      DeadLetterQueues deadQueues,
       RedrivesHandler redrives) {
-    this.service = service;
     this.queues = queues;
     this.deadlines = deadlines;
+    this.clusterStats = clusterStats;
+    this.deadQueues = deadQueues;
     this.redrives = redrives;
-    deadQueues = new DeadLetterQueues(queues, deadlines, routes);
     partition =
         routes.onPartitions(Call.DEAD_OVERVIEW, DeadOverviewRequest::getDeadQueue, this::groupsIn);
   }
@@ -115,7 +116,7 @@ final class DeadOverviewHandler implements CallHandler<DeadOverviewRequest, Dead
   }
 
   private List<Dead> deadAmong(Collection<ServedQueue> shown, RequestContext context) {
-    Map<String, QueueStats> stats = service.stats().all(shown).queues();
+    Map<String, QueueStats> stats = clusterStats.all(shown).queues();
     Set<String> names = deadQueues.among(shown, stats, context);
     return shown.stream()
         .filter(queue -> names.contains(queue.name()))
@@ -125,7 +126,7 @@ final class DeadOverviewHandler implements CallHandler<DeadOverviewRequest, Dead
   }
 
   private Dead named(ServedQueue queue) {
-    return new Dead(queue, service.stats().of(queue));
+    return new Dead(queue, clusterStats.of(queue));
   }
 
   private boolean hidesDeadQueue(ServedQueue queue, CallAccess access) {
@@ -137,7 +138,7 @@ final class DeadOverviewHandler implements CallHandler<DeadOverviewRequest, Dead
     ServedQueue queue = dead.queue();
     DeadOverviewRequest part =
         DeadOverviewRequest.newBuilder().setDeadQueue(queue.name()).setByCause(byCause).build();
-    ReadBudget budget = new ReadBudget(service.clock());
+    ReadBudget budget = new ReadBudget(deadlines.clock());
     DeadGroups groups = new DeadGroups(byCause);
     for (PartitionReport known : dead.stats().partitions()) {
       PartitionSlot slot = queue.partition(known.index());
@@ -153,7 +154,7 @@ final class DeadOverviewHandler implements CallHandler<DeadOverviewRequest, Dead
 
   private DeadOverviewResponse groupsIn(
       ServedQueue queue, PartitionSlot slot, DeadOverviewRequest request, RequestContext context) {
-    ReadBudget budget = new ReadBudget(service.clock());
+    ReadBudget budget = new ReadBudget(deadlines.clock());
     DeadGroups groups = new DeadGroups(request.getByCause());
     Predicate<ListedItem> sink =
         item -> {

@@ -23,9 +23,11 @@ import io.querator.client.message.QueueRedriveResponse;
 import io.querator.client.message.StorageItem;
 import io.querator.client.message.StorageItemsFindRequest;
 import io.querator.queue.ItemId;
-import io.querator.service.NodeService;
 import io.querator.service.ServedQueue;
+import io.querator.service.catalog.QueueDefinitions;
+import io.querator.service.redrive.Redrives;
 import io.querator.service.routing.PartitionSlot;
+import io.querator.service.stats.ClusterStats;
 import io.querator.storage.Micros;
 import io.querator.storage.catalog.Redrive;
 import io.querator.storage.catalog.Redrive.Progress;
@@ -37,19 +39,33 @@ import org.jspecify.annotations.Nullable;
 
 /// Handles `queue.redrive`.
 final class RedriveHandler implements CallHandler<QueueRedriveRequest, QueueRedriveResponse> {
-  private final NodeService service;
   private final QueueLookup queues;
   private final Deadlines deadlines;
-  private final FindItemHandler letters;
+  private final JobRoutes jobs;
   private final StepReruns reruns;
+  private final Redrives redrives;
+  private final QueueDefinitions definitions;
+  private final ClusterStats clusterStats;
+  private final FindItemHandler letters;
   private final PartitionCall<QueueRedriveRequest, QueueRedriveResponse> partition;
 
-  RedriveHandler(NodeService service, QueueLookup queues, Deadlines deadlines, Routes routes) {
-    this.service = service;
+  RedriveHandler(
+      QueueLookup queues,
+      Deadlines deadlines,
+      Routes routes,
+      JobRoutes jobs,
+      StepReruns reruns,
+      Redrives redrives,
+      QueueDefinitions definitions,
+      ClusterStats clusterStats) {
     this.queues = queues;
     this.deadlines = deadlines;
-    letters = new FindItemHandler(queues, deadlines, routes);
-    reruns = new StepReruns(service, routes);
+    this.jobs = jobs;
+    this.reruns = reruns;
+    this.redrives = redrives;
+    this.definitions = definitions;
+    this.clusterStats = clusterStats;
+    letters = new FindItemHandler(queues, deadlines, routes, jobs);
     partition =
         routes.onPartitions(Call.QUEUE_REDRIVE, QueueRedriveRequest::getDeadQueue, this::handleIn);
   }
@@ -70,9 +86,7 @@ final class RedriveHandler implements CallHandler<QueueRedriveRequest, QueueRedr
     return RedriveMessages.counted(
         Refusals.value(
             slot.index(),
-            service
-                .redrives()
-                .count(queue, slot, redrive(request, context), request.getByCause())));
+            redrives.count(queue, slot, redrive(request, context), request.getByCause())));
   }
 
   @Override
@@ -92,7 +106,8 @@ final class RedriveHandler implements CallHandler<QueueRedriveRequest, QueueRedr
       CheckpointFields.check(request);
     }
     awaitDrift();
-    DeadLetterIds.Resolved resolved = new DeadLetterIds(service, queue, context).resolve(request);
+    DeadLetterIds.Resolved resolved =
+        new DeadLetterIds(queues.queues(), jobs, queue, context).resolve(request);
     QueueRedriveRequest plain = resolved.request().toBuilder().clearRerunStep().build();
     if (rerunsStep && resolved.notFound().isEmpty()) {
       checkResumable(queue, plain, context);
@@ -131,8 +146,7 @@ final class RedriveHandler implements CallHandler<QueueRedriveRequest, QueueRedr
             .findAny()
             .orElseThrow(StepReruns::notKept);
     PartitionSlot slot =
-        new JobRoutes(service)
-            .partitionOf(source, ItemId.parse(letter.getOrigin()), context, StepReruns.TIMEOUT)
+        jobs.partitionOf(source, ItemId.parse(letter.getOrigin()), context, StepReruns.TIMEOUT)
             .orElseThrow(StepReruns::notKept);
     // The owner looks for the partition in the queue that `dead_queue` names.
     QueueRedriveRequest part =
@@ -145,7 +159,7 @@ final class RedriveHandler implements CallHandler<QueueRedriveRequest, QueueRedr
   /// redrive.
   private void awaitDrift() {
     try {
-      Thread.sleep(service.clock().drift());
+      Thread.sleep(deadlines.clock().drift());
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
       throw Refusals.shutdown();
@@ -159,24 +173,22 @@ final class RedriveHandler implements CallHandler<QueueRedriveRequest, QueueRedr
       context.access().markDryRun();
       return RedriveMessages.sum(partition.readEach(queue, request, context));
     }
-    long waiting = service.stats().waiting(queue);
+    long waiting = clusterStats.waiting(queue);
     Redrive redrive = requested.withWaitingAtStart(Math.clamp(waiting, 0, Integer.MAX_VALUE));
     var _ =
         Refusals.changed(
             queue.name(),
-            service
-                .definitions()
-                .update(
-                    queue.name(),
-                    before -> {
-                      Redrive latest = before.redrive();
-                      if (latest != null && latest.id().equals(redrive.id())) {
-                        return before;
-                      }
-                      checkNoneRuns(queue.name(), latest);
-                      return before.withRedrive(redrive);
-                    },
-                    deadlines.ofDefinition()),
+            definitions.update(
+                queue.name(),
+                before -> {
+                  Redrive latest = before.redrive();
+                  if (latest != null && latest.id().equals(redrive.id())) {
+                    return before;
+                  }
+                  checkNoneRuns(queue.name(), latest);
+                  return before.withRedrive(redrive);
+                },
+                deadlines.ofDefinition()),
             "");
     return QueueRedriveResponse.newBuilder()
         .setRedrive(RedriveMessages.message(queue.name(), redrive))
@@ -190,7 +202,7 @@ final class RedriveHandler implements CallHandler<QueueRedriveRequest, QueueRedr
   }
 
   private Redrive redrive(QueueRedriveRequest request, RequestContext context) {
-    Instant now = Micros.instant(Micros.of(service.calendar().instant()));
+    Instant now = Micros.instant(Micros.of(deadlines.calendar().instant()));
     Selection selection = RedriveSelections.of(request, now);
     checkNotNegative("max", request.getMax());
     checkNotNegative("rate", request.getRate());

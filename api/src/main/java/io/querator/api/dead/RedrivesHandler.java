@@ -11,8 +11,8 @@ import io.querator.client.message.RedrivesListRequest;
 import io.querator.client.message.RedrivesListResponse;
 import io.querator.client.message.RedrivesStopRequest;
 import io.querator.client.message.Reply;
-import io.querator.service.NodeService;
 import io.querator.service.ServedQueue;
+import io.querator.service.catalog.QueueDefinitions;
 import io.querator.storage.catalog.QueueDefinition;
 import io.querator.storage.catalog.Redrive;
 import java.util.Collection;
@@ -21,7 +21,7 @@ import java.util.List;
 import java.util.stream.Stream;
 
 /// Handles `redrives.list` and `redrives.stop`.
-public record RedrivesHandler(NodeService service, QueueLookup queues, Deadlines deadlines)
+public record RedrivesHandler(QueueLookup queues, Deadlines deadlines, QueueDefinitions definitions)
     implements CallHandler<RedrivesListRequest, RedrivesListResponse> {
   private record Named(String queue, Redrive redrive) {}
 
@@ -52,7 +52,7 @@ public record RedrivesHandler(NodeService service, QueueLookup queues, Deadlines
     ServedQueue queue = queues.find(request.getDeadQueue(), access);
     return Refusals.changed(
         queue.name(),
-        service.definitions().update(queue.name(), this::stopped, deadlines.ofDefinition()),
+        definitions.update(queue.name(), this::stopped, deadlines.ofDefinition()),
         "");
   }
 
@@ -61,6 +61,6 @@ public record RedrivesHandler(NodeService service, QueueLookup queues, Deadlines
     return redrive == null || !redrive.isRunning()
         ? before
         : before.withRedrive(
-            redrive.with(redrive.progress().ended(service.calendar().instant(), true)));
+            redrive.with(redrive.progress().ended(deadlines.calendar().instant(), true)));
   }
 }

@@ -8,6 +8,7 @@ import io.querator.api.dead.DeadLetterQueues;
 import io.querator.api.field.Deadlines;
 import io.querator.api.item.FindItemHandler;
 import io.querator.api.item.SearchItemsHandler;
+import io.querator.api.job.JobRoutes;
 import io.querator.api.outbox.OutboxReports;
 import io.querator.api.part.PartsHandler;
 import io.querator.api.push.LocalPush;
@@ -15,8 +16,11 @@ import io.querator.api.queue.AutomaticDeadQueues;
 import io.querator.api.route.Routes;
 import io.querator.api.schedule.ScheduleHandlers;
 import io.querator.client.Call;
+import io.querator.cluster.NodeId;
 import io.querator.queue.budget.MemoryPool;
 import io.querator.service.NodeService;
+import io.querator.service.browse.ItemReader;
+import io.querator.service.stats.ClusterStats;
 import java.time.Duration;
 import java.util.List;
 
@@ -32,48 +36,61 @@ public final class DiagnoseCalls {
   public static void register(
       CallHandlers.Builder calls,
       NodeService service,
+      QueueLookup queues,
       Routes routes,
+      JobRoutes jobs,
+      QueueOverviews overviews,
+      JobRecordsReader records,
       AutomaticDeadQueues deadQueues,
       ScheduleHandlers schedules,
       OutboxReports outboxes,
       LocalPush push,
       List<MemoryPool> pools,
       RecentGiveBacks recent) {
-    QueueLookup queues = new QueueLookup(service);
     Deadlines deadlines = new Deadlines(service.clock());
-    ExplainItemHandler item = new ExplainItemHandler(service, queues, deadlines, routes);
+    NodeId node = service.member().node();
+    ClusterStats stats = service.stats();
+    ItemReader items = service.items();
+    MemoryPool deliveries = service.pools().deliveries();
+    ExplainItemHandler item = new ExplainItemHandler(queues, deadlines, routes, jobs, items);
     FailuresHandler summaries =
-        new FailuresHandler(service, queues, deadlines, routes, SUMMARY_TIMEOUT);
+        new FailuresHandler(queues, deadlines, routes, stats, items, deliveries, SUMMARY_TIMEOUT);
     PushReports pushes = new PushReports(service.queues(), routes, push);
-    GiveBackReports giveBacks = new GiveBackReports(service, routes, recent);
-    JobRecordsReader records = new JobRecordsReader(service, routes);
-    Lineups lineups = new Lineups(service, routes.onNodes(Call.QUEUE_EXPLAIN, Lineups.TIMEOUT));
-    DeadLetterQueues dead = new DeadLetterQueues(queues, deadlines, routes);
+    GiveBackReports giveBacks =
+        new GiveBackReports(service.queues(), service.calendar(), routes, recent);
+    Lineups lineups =
+        new Lineups(stats, service.clock(), routes.onNodes(Call.QUEUE_EXPLAIN, Lineups.TIMEOUT));
+    DeadLetterQueues dead = new DeadLetterQueues(queues, deadlines, routes, items);
     ExplainHandler explain =
         new ExplainHandler(
-            service,
             queues,
+            stats,
+            service.clusterFindings(),
+            service.member(),
+            service.router(),
+            service.calendar(),
+            overviews,
             lineups,
             new ShownSchedules(schedules),
             item,
-            new FindItemHandler(queues, deadlines, routes),
-            new PartReasons(new PartsHandler(queues, deadlines, routes)),
+            new FindItemHandler(queues, deadlines, routes, jobs),
+            new PartReasons(new PartsHandler(queues, deadlines, routes, jobs, service.joins())),
             summaries,
             outboxes,
             pushes,
-            new HoldReasons(service, routes, new ShownSchedules(schedules)),
-            new MemoryReasons(service.member().node(), routes, pools),
+            new HoldReasons(service.admission(), node, routes, new ShownSchedules(schedules)),
+            new MemoryReasons(node, routes, pools),
             new DeadItemReasons(deadQueues),
             new WorkerReasons(
                 summaries,
                 new SearchItemsHandler(
-                    queues, deadlines, routes, service.stats(), ExplainHandler::overview),
+                    queues, deadlines, routes, stats, overviews, service::allNodesAreNew),
                 records),
             records,
             giveBacks,
             dead);
     FailuresHandler failures =
-        new FailuresHandler(service, queues, deadlines, routes, FAILURES_TIMEOUT);
+        new FailuresHandler(queues, deadlines, routes, stats, items, deliveries, FAILURES_TIMEOUT);
 
     calls
         .on(Call.QUEUE_EXPLAIN, explain, explain::part)
@@ -81,7 +98,17 @@ public final class DiagnoseCalls {
         .on(
             Call.QUEUES_OVERVIEW,
             new OverviewHandler(
-                service, queues, summaries, lineups, outboxes, pushes, giveBacks, dead),
+                queues,
+                stats,
+                service.clusterFindings(),
+                new StorageNotices(node, service.troubles(), service.peers()),
+                overviews,
+                summaries,
+                lineups,
+                outboxes,
+                pushes,
+                giveBacks,
+                dead),
             (request, _) ->
                 request.equals(GiveBackReports.REQUEST)
                     ? giveBacks.summariesHere()

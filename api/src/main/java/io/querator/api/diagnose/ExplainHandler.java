@@ -1,6 +1,5 @@
 package io.querator.api.diagnose;
 
-import io.querator.api.CallAccess;
 import io.querator.api.CallHandler;
 import io.querator.api.QueueLookup;
 import io.querator.api.Refusals;
@@ -18,17 +17,19 @@ import io.querator.client.message.QueueExplainRequest;
 import io.querator.client.message.QueueExplainResponse;
 import io.querator.client.message.QueueItem;
 import io.querator.client.message.QueueLineup;
-import io.querator.client.message.QueueOverview;
 import io.querator.client.message.QueueReason;
 import io.querator.client.message.StorageItem;
 import io.querator.client.message.StorageItemsFindRequest;
-import io.querator.service.NodeService;
+import io.querator.cluster.member.ClusterMember;
 import io.querator.service.ServedQueue;
+import io.querator.service.routing.PartitionRouter;
+import io.querator.service.stats.ClusterFindings;
+import io.querator.service.stats.ClusterStats;
 import io.querator.service.stats.QueueStats;
 import io.querator.service.stats.WorkHistory;
 import io.querator.storage.Micros;
 import io.querator.storage.catalog.PushTarget;
-import java.util.HashMap;
+import java.time.InstantSource;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -43,8 +44,13 @@ import java.util.stream.Stream;
 /// @param item locates one item, and is executed by the owner of its partition
 /// @param finder reads that item
 public record ExplainHandler(
-    NodeService service,
     QueueLookup queues,
+    ClusterStats clusterStats,
+    ClusterFindings findings,
+    ClusterMember member,
+    PartitionRouter router,
+    InstantSource calendar,
+    QueueOverviews overviews,
     Lineups lineups,
     ShownSchedules schedules,
     ExplainItemHandler item,
@@ -75,14 +81,15 @@ public record ExplainHandler(
     Reasons reasons = reasons(queue, condition, lineup);
     QueueExplainResponse.Builder answer =
         answer(queue, reasons.answer()).addAllReasons(reasons.all());
-    ShownFindings.of(service, context.caller()).write(answer);
+    ShownFindings.of(findings, context.caller()).write(answer);
     answer.addAllReasons(new ScheduleReasons(schedules).of(queue.name(), condition, context));
     List<Outbox> tables = outboxes.all(context);
     answer.addAllReasons(OutboxReasons.of(queue.name(), tables));
-    answer.addAllReasons(ChainReasons.ofQueue(condition.stats().chains(), service.queues()));
-    new SubscriptionReasons(service.queues(), queue, condition).write(answer);
+    answer.addAllReasons(ChainReasons.ofQueue(condition.stats().chains(), queues.queues()));
+    new SubscriptionReasons(queues.queues(), queue, condition).write(answer);
     answer.addAllReasons(
-        new SourceReasons(service).of(queue, condition.stats(), queues.shown(context.access())));
+        new SourceReasons(clusterStats)
+            .of(queue, condition.stats(), queues.shown(context.access())));
     answer.addAllReasons(memory.of(queue, condition.stats(), context));
     holds.of(queue, condition, context).ifPresent(answer::addReasons);
     DrainReason.of(queue).ifPresent(answer::addReasons);
@@ -97,9 +104,10 @@ public record ExplainHandler(
     Set<String> resting = PushReports.isUrlResting(queue, pushed) ? Set.of(queue.name()) : Set.of();
     Set<String> dead =
         deadQueues.among(List.of(queue), Map.of(queue.name(), condition.stats()), context);
-    new QueueDetails(queue, condition, service.router(), service.member().node())
+    new QueueDetails(queue, condition, router, member.node())
         .write(
-            lines(queues, queue, condition.stats(), dead, context.access())
+            overviews
+                .lines(queue, condition.stats(), dead, context.access())
                 .withResting(resting)
                 .withGiveBacks(Map.of(queue.name(), GiveBackReports.Summary.of(givenBack))),
             answer);
@@ -111,7 +119,7 @@ public record ExplainHandler(
     }
     if (reach != null) {
       answer.addAllSchedules(schedules.of(queue.name(), condition, context));
-      Histories.write(service.stats().activity(queue, reach), reach, answer);
+      Histories.write(clusterStats.activity(queue, reach), reach, answer);
     }
     if (condition.hasFailures()) {
       answer
@@ -140,29 +148,6 @@ public record ExplainHandler(
     holds.here(queue).ifPresent(answer::addReasons);
     pushes.here(queue).ifPresent(answer::setPush);
     return answer.build();
-  }
-
-  /// Returns the overview line of one queue.
-  public static QueueOverview overview(
-      QueueLookup queues, ServedQueue queue, QueueStats known, CallAccess access) {
-    Set<String> dead = queues.queues().isDeadQueue(queue.name()) ? Set.of(queue.name()) : Set.of();
-    return lines(queues, queue, known, dead, access).line(queue).build();
-  }
-
-  /// Prepares the overview line of one queue. This also reads the statistics of its dead-letter
-  /// queue, because the line includes the number of dead items.
-  private static OverviewLines lines(
-      QueueLookup queues,
-      ServedQueue queue,
-      QueueStats known,
-      Set<String> deadQueues,
-      CallAccess access) {
-    Map<String, QueueStats> stats = new HashMap<>(Map.of(queue.name(), known));
-    ServedQueue dead = queues.queues().find(queue.record().definition().deadQueue());
-    if (dead != null && access.may(dead.record().namespace(), dead.name())) {
-      stats.put(dead.name(), queues.service().stats().of(dead));
-    }
-    return OverviewLines.of(queues, stats, deadQueues);
   }
 
   private static QueueExplainResponse.Builder answer(ServedQueue queue, String answer) {
@@ -196,15 +181,14 @@ public record ExplainHandler(
     Optional<JobRecords> stored =
         StepReasons.concern(code, job) ? records.read(queue, job, context) : Optional.empty();
     stored.ifPresent(
-        all -> answer.addAllReasons(StepReasons.of(code, job, all, service.calendar().instant())));
+        all -> answer.addAllReasons(StepReasons.of(code, job, all, calendar.instant())));
     if (code.equals(ItemReason.WAITING) || code.equals(Reasons.SCHEDULED)) {
       WorkerReasons.writeIfGivenBack(answer, queue, stored.orElseGet(JobRecords::new));
     }
     parts.write(answer, context);
     DeadLetterAdvice.write(answer);
     CommandAdvice.write(answer);
-    JobReasons.ofRedrive(job, Micros.of(service.calendar().instant()))
-        .ifPresent(answer::addReasons);
+    JobReasons.ofRedrive(job, Micros.of(calendar.instant())).ifPresent(answer::addReasons);
     return answer.build();
   }
 
@@ -256,17 +240,17 @@ public record ExplainHandler(
                 queues.find(request.getQueueName()),
                 "Nobody can tell where the item is: its partition is not served.")
             .addAllReasons(blocking);
-    ShownFindings.of(service, context.caller()).write(answer);
+    ShownFindings.of(findings, context.caller()).write(answer);
     return answer.build();
   }
 
   private QueueCondition condition(ServedQueue queue) {
-    QueueStats stats = service.stats().of(queue);
+    QueueStats stats = clusterStats.of(queue);
     return new QueueCondition(
         stats,
         queue.record().definition().pause(),
-        stats.leased() == 0 ? List.of() : service.stats().holders(queue),
-        Micros.of(service.calendar().instant()),
-        new UnservedPartitions(service.member()).of(queue, stats));
+        stats.leased() == 0 ? List.of() : clusterStats.holders(queue),
+        Micros.of(calendar.instant()),
+        new UnservedPartitions(member).of(queue, stats));
   }
 }

@@ -20,8 +20,8 @@ import io.querator.queue.Outcome;
 import io.querator.queue.Outcome.NotExecuted;
 import io.querator.queue.Outcome.Reason;
 import io.querator.queue.inspect.ItemLocation;
-import io.querator.service.NodeService;
 import io.querator.service.ServedQueue;
+import io.querator.service.browse.ItemReader;
 import io.querator.service.browse.ListedItem;
 import io.querator.service.routing.PartitionSlot;
 import io.querator.storage.Micros;
@@ -34,15 +34,18 @@ import java.util.Optional;
 final class ExplainItemHandler implements CallHandler<QueueExplainRequest, QueueExplainResponse> {
   private static final Duration TIMEOUT = Duration.ofSeconds(2);
 
-  private final NodeService service;
   private final QueueLookup queues;
   private final Deadlines deadlines;
+  private final JobRoutes jobs;
+  private final ItemReader items;
   private final PartitionCall<QueueExplainRequest, QueueExplainResponse> partition;
 
-  ExplainItemHandler(NodeService service, QueueLookup queues, Deadlines deadlines, Routes routes) {
-    this.service = service;
+  ExplainItemHandler(
+      QueueLookup queues, Deadlines deadlines, Routes routes, JobRoutes jobs, ItemReader items) {
     this.queues = queues;
     this.deadlines = deadlines;
+    this.jobs = jobs;
+    this.items = items;
     partition =
         routes.onPartitions(Call.QUEUE_EXPLAIN, QueueExplainRequest::getQueueName, this::explainIn);
   }
@@ -55,8 +58,7 @@ final class ExplainItemHandler implements CallHandler<QueueExplainRequest, Queue
   @Override
   public QueueExplainResponse handle(QueueExplainRequest request, RequestContext context) {
     ServedQueue queue = queues.find(request.getQueueName(), context.access());
-    return new JobRoutes(service)
-        .partitionOf(queue, ItemSearches.id(request.getId()), context, TIMEOUT)
+    return jobs.partitionOf(queue, ItemSearches.id(request.getId()), context, TIMEOUT)
         .map(slot -> partition.on(queue, slot, request, context, TIMEOUT))
         .orElseGet(() -> answer(queue, ItemReason.gone(queue.settings().deadQueue())).build());
   }
@@ -66,7 +68,7 @@ final class ExplainItemHandler implements CallHandler<QueueExplainRequest, Queue
     ItemId id = ItemSearches.id(request.getId());
     QueueDefinition definition = queue.record().definition();
     long deadline = deadlines.of(context, TIMEOUT);
-    long now = Micros.of(service.calendar().instant());
+    long now = Micros.of(deadlines.calendar().instant());
     Optional<ListedItem> tracked = tracked(queue, slot, id, deadline);
     Optional<QueueReason> chained = tracked.flatMap(item -> JobReasons.of(item, now));
     if (chained.isPresent()) {
@@ -98,8 +100,7 @@ final class ExplainItemHandler implements CallHandler<QueueExplainRequest, Queue
   }
 
   private boolean hasMoved(ServedQueue queue, PartitionSlot slot, ListedItem item, long deadline) {
-    return Refusals.value(slot.index(), service.items().find(queue, slot, item.id(), deadline))
-        .isEmpty();
+    return Refusals.value(slot.index(), items.find(queue, slot, item.id(), deadline)).isEmpty();
   }
 
   private Optional<ListedItem> tracked(
@@ -109,8 +110,7 @@ final class ExplainItemHandler implements CallHandler<QueueExplainRequest, Queue
         Refusals.value(
             slot.index(), queue.call(slot, new InspectCommand.Describe(new long[0]), deadline));
     try {
-      return JobRoutes.value(
-          slot.index(), service.jobs().in(queue, slot, deadline).read(id, service.items()));
+      return JobRoutes.value(slot.index(), jobs.in(queue, slot, deadline).read(id, items));
     } catch (StorageException.Unavailable | StorageException.Fenced e) {
       throw Refusals.notExecuted(slot.index(), Reason.FAILING);
     }
@@ -119,7 +119,7 @@ final class ExplainItemHandler implements CallHandler<QueueExplainRequest, Queue
   private Outcome<Optional<ItemLocation>> located(
       ServedQueue queue, PartitionSlot slot, ItemId id, long deadline) {
     try {
-      return service.items().locate(queue, slot, id, deadline);
+      return items.locate(queue, slot, id, deadline);
     } catch (StorageException.Unavailable | StorageException.Fenced e) {
       return new NotExecuted<>(Reason.FAILING);
     }

@@ -16,13 +16,15 @@ import io.querator.client.message.FoundItem;
 import io.querator.client.message.QueueFailures;
 import io.querator.client.message.QueueFailuresRequest;
 import io.querator.queue.ItemId;
+import io.querator.queue.budget.MemoryPool;
 import io.querator.queue.budget.Reservation;
-import io.querator.service.NodeService;
 import io.querator.service.ServedQueue;
 import io.querator.service.browse.FailedItems;
+import io.querator.service.browse.ItemReader;
 import io.querator.service.browse.ItemReader.Kind;
 import io.querator.service.browse.Selection;
 import io.querator.service.routing.PartitionSlot;
+import io.querator.service.stats.ClusterStats;
 import io.querator.service.stats.PartitionReport;
 import io.querator.service.stats.QueueStats;
 import io.querator.storage.Parallel;
@@ -50,22 +52,28 @@ final class FailuresHandler implements CallHandler<QueueFailuresRequest, QueueFa
 
   private static final QueueFailures LEFT_OUT = QueueFailures.newBuilder().setSampled(true).build();
 
-  private final NodeService service;
   private final QueueLookup queues;
   private final Deadlines deadlines;
+  private final ClusterStats clusterStats;
+  private final ItemReader items;
+  private final MemoryPool deliveries;
   private final Duration timeout;
   private final PartitionCall<QueueFailuresRequest, QueueFailures> partition;
 
   /// @param timeout how long to wait for partitions, measured from the start of the client's call
   FailuresHandler(
-      NodeService service,
       QueueLookup queues,
       Deadlines deadlines,
       Routes routes,
+      ClusterStats clusterStats,
+      ItemReader items,
+      MemoryPool deliveries,
       Duration timeout) {
-    this.service = service;
     this.queues = queues;
     this.deadlines = deadlines;
+    this.clusterStats = clusterStats;
+    this.items = items;
+    this.deliveries = deliveries;
     this.timeout = timeout;
     partition =
         routes.onPartitions(
@@ -83,7 +91,7 @@ final class FailuresHandler implements CallHandler<QueueFailuresRequest, QueueFa
     checkRange("sample", request.getSample(), Limits.FAILURES_SAMPLE_MAX);
     checkRange("limit", request.getLimit(), Limits.FAILURES_ITEMS_MAX);
     int sample = request.getSample() == 0 ? SAMPLE_DEFAULT : request.getSample();
-    return of(queue, service.stats().of(queue), new Size(sample, request.getLimit()), context);
+    return of(queue, clusterStats.of(queue), new Size(sample, request.getLimit()), context);
   }
 
   private static void checkRange(String field, int value, int max) {
@@ -151,8 +159,7 @@ final class FailuresHandler implements CallHandler<QueueFailuresRequest, QueueFa
     long deadline = deadlines.of(context, timeout);
     int size = Math.clamp(request.getSample(), 1, Limits.FAILURES_SAMPLE_MAX);
     FailedItems.Sample sample =
-        Refusals.value(
-            slot.index(), new FailedItems(service.items()).sample(queue, slot, size, deadline));
+        Refusals.value(slot.index(), new FailedItems(items).sample(queue, slot, size, deadline));
     FailureCauses causes = new FailureCauses();
     sample.errors().forEach(causes::add);
     QueueFailures.Builder answer =
@@ -166,13 +173,12 @@ final class FailuresHandler implements CallHandler<QueueFailuresRequest, QueueFa
             .toList();
     if (!most.isEmpty()) {
       // The partitions are read in parallel, so each one needs a reservation of its own.
-      Reservation memory = service.pools().deliveries().open(queue.account());
+      Reservation memory = deliveries.open(queue.account());
       context.memory().keep(memory);
       LongTexts texts = LongTexts.forOneOf(Math.min(PARTITIONS_MAX, queue.partitions().size()));
       Refusals.value(
           slot.index(),
-          service
-              .items()
+          items
               .keepingIn(memory)
               .list(
                   queue,

@@ -14,7 +14,7 @@ import io.querator.client.message.QueueOverview;
 import io.querator.client.message.QueueReason;
 import io.querator.client.message.QueuesOverviewRequest;
 import io.querator.client.message.QueuesOverviewResponse;
-import io.querator.service.NodeService;
+import io.querator.service.Queues;
 import io.querator.service.ServedQueue;
 import io.querator.service.routing.PartitionSlot;
 import io.querator.service.stats.QueueStats;
@@ -22,6 +22,7 @@ import io.querator.service.stats.RecentWork;
 import io.querator.service.stats.RecentWork.Kind;
 import java.time.Duration;
 import java.time.Instant;
+import java.time.InstantSource;
 import java.util.Collection;
 import java.util.Comparator;
 import java.util.List;
@@ -39,7 +40,8 @@ final class GiveBackReports {
 
   private static final Duration TIMEOUT = Duration.ofSeconds(1);
 
-  private final NodeService service;
+  private final Queues queues;
+  private final InstantSource calendar;
   private final RecentGiveBacks recent;
   private final NodeCall<QueueExplainRequest, QueueExplainResponse> explains;
   private final NodeCall<QueuesOverviewRequest, QueuesOverviewResponse> overviews;
@@ -61,8 +63,9 @@ final class GiveBackReports {
     }
   }
 
-  GiveBackReports(NodeService service, Routes routes, RecentGiveBacks recent) {
-    this.service = service;
+  GiveBackReports(Queues queues, InstantSource calendar, Routes routes, RecentGiveBacks recent) {
+    this.queues = queues;
+    this.calendar = calendar;
     this.recent = recent;
     explains = routes.onNodes(Call.QUEUE_EXPLAIN, TIMEOUT);
     overviews = routes.onNodes(Call.QUEUES_OVERVIEW, TIMEOUT);
@@ -111,7 +114,7 @@ final class GiveBackReports {
   /// The part of `queues.overview` that another node asks for. `retrying` has the steps' errors.
   QueuesOverviewResponse summariesHere() {
     QueuesOverviewResponse.Builder answer = QueuesOverviewResponse.newBuilder();
-    for (ServedQueue queue : service.queues().all()) {
+    for (ServedQueue queue : queues.all()) {
       Summary summary = Summary.of(here(queue));
       if (!summary.equals(Summary.NONE)) {
         answer
@@ -129,7 +132,7 @@ final class GiveBackReports {
     if (!queue.settings().keeping().keeps()) {
       return List.of();
     }
-    Instant now = service.calendar().instant();
+    Instant now = calendar.instant();
     Stream<QueueReason> unreadable =
         queue.partitions().stream()
             .flatMap(slot -> recent.unreadJob(slot.key()).stream())

@@ -10,7 +10,8 @@ import io.querator.client.message.QueueExplainRequest;
 import io.querator.client.message.QueueExplainResponse;
 import io.querator.client.message.QueueReason;
 import io.querator.client.message.SchedulesListRequest;
-import io.querator.service.NodeService;
+import io.querator.cluster.NodeId;
+import io.querator.service.AdmissionRules;
 import io.querator.service.ServedQueue;
 import io.querator.service.routing.PartitionSlot;
 import io.querator.storage.outbox.OutboxTable;
@@ -25,12 +26,14 @@ final class HoldReasons {
 
   private static final Duration TIMEOUT = Duration.ofSeconds(1);
 
-  private final NodeService service;
+  private final AdmissionRules admission;
+  private final NodeId node;
   private final ShownSchedules schedules;
   private final NodeCall<QueueExplainRequest, QueueExplainResponse> owners;
 
-  HoldReasons(NodeService service, Routes routes, ShownSchedules schedules) {
-    this.service = service;
+  HoldReasons(AdmissionRules admission, NodeId node, Routes routes, ShownSchedules schedules) {
+    this.admission = admission;
+    this.node = node;
     this.schedules = schedules;
     owners = routes.onNodes(Call.QUEUE_EXPLAIN, TIMEOUT);
   }
@@ -65,8 +68,8 @@ final class HoldReasons {
 
   Optional<QueueReason> here(ServedQueue queue) {
     PartitionSlot first = queue.partition(ScheduleHandlers.PARTITION);
-    return service.admission().isOnHold() && first != null && first.partitionNow() != null
-        ? Optional.of(reason("Push delivery and schedules are", service.member().node().value()))
+    return admission.isOnHold() && first != null && first.partitionNow() != null
+        ? Optional.of(reason("Push delivery and schedules are", node.value()))
         : Optional.empty();
   }
 

@@ -9,15 +9,16 @@ import io.querator.client.message.QueueLineup;
 import io.querator.queue.InspectCommand;
 import io.querator.queue.Outcome;
 import io.querator.queue.inspect.Lineup;
-import io.querator.service.NodeService;
 import io.querator.service.ServedQueue;
 import io.querator.service.routing.PartitionSlot;
+import io.querator.service.stats.ClusterStats;
 import io.querator.service.stats.QueueStats;
 import io.querator.storage.Micros;
 import io.querator.storage.Parallel;
 import io.querator.storage.catalog.TenantRule;
 import io.querator.storage.item.Subqueue;
 import java.time.Duration;
+import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Stream;
@@ -26,7 +27,9 @@ import java.util.stream.Stream;
 /// are held back. It sends one `queue.explain` to each other owner, which answers with only its own
 /// lineup.
 public record Lineups(
-    NodeService service, NodeCall<QueueExplainRequest, QueueExplainResponse> nodes) {
+    ClusterStats clusterStats,
+    InstantSource clock,
+    NodeCall<QueueExplainRequest, QueueExplainResponse> nodes) {
   static final QueueLineup NONE = QueueLineup.getDefaultInstance();
 
   private static final QueueLineup SILENT = QueueLineup.newBuilder().setIncomplete(true).build();
@@ -53,10 +56,10 @@ public record Lineups(
   }
 
   QueueLineup here(ServedQueue queue) {
-    long deadline = Micros.of(service.clock().instant().plus(TIMEOUT));
+    long deadline = Micros.of(clock.instant().plus(TIMEOUT));
     return LineupMessages.merged(
         Parallel.map(
-            worthAsking(queue, service.stats().here(queue)),
+            worthAsking(queue, clusterStats.here(queue)),
             slot ->
                 queue.call(slot, new InspectCommand.WhoIsNext(), deadline)
                         instanceof Outcome.Done<Lineup>(var lineup)

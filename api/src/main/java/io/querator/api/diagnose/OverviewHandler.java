@@ -11,9 +11,9 @@ import io.querator.client.message.QueueNoticeCount;
 import io.querator.client.message.QueueOverview;
 import io.querator.client.message.QueuesOverviewRequest;
 import io.querator.client.message.QueuesOverviewResponse;
-import io.querator.service.NodeService;
 import io.querator.service.Queues;
 import io.querator.service.ServedQueue;
+import io.querator.service.stats.ClusterFindings;
 import io.querator.service.stats.ClusterStats;
 import io.querator.service.stats.QueueStats;
 import io.querator.storage.Parallel;
@@ -26,8 +26,11 @@ import java.util.stream.IntStream;
 
 /// Handles `queues.overview`.
 record OverviewHandler(
-    NodeService service,
     QueueLookup queues,
+    ClusterStats clusterStats,
+    ClusterFindings findings,
+    StorageNotices storageNotices,
+    QueueOverviews overviews,
     FailuresHandler failures,
     Lineups lineups,
     OutboxReports outboxes,
@@ -46,9 +49,9 @@ record OverviewHandler(
     OverviewFilter filter = OverviewFilter.of(request.getFilter());
     queues.checkLoaded();
     Collection<ServedQueue> served = queues.shown(context.access());
-    ClusterStats.All stats = service.stats().all(served);
+    ClusterStats.All stats = clusterStats.all(served);
     OverviewLines counted =
-        OverviewLines.of(queues, stats.queues(), deadQueues.among(served, stats.queues(), context));
+        overviews.lines(stats.queues(), deadQueues.among(served, stats.queues(), context));
     OverviewLines lines =
         counted
             .withResting(pushes.resting(served, context))
@@ -80,8 +83,8 @@ record OverviewHandler(
         .sorted()
         .forEach(answer::addNamespaces);
     answer.addAllStorageNotices(
-        StorageNotices.of(service, stats.silent(), context.caller(), () -> outboxes.all(context)));
-    answer.addAllFindings(ShownFindings.of(service, context.caller()).messages());
+        storageNotices.of(stats.silent(), context.caller(), () -> outboxes.all(context)));
+    answer.addAllFindings(ShownFindings.of(findings, context.caller()).messages());
     return answer.build();
   }
 
@@ -105,7 +108,7 @@ record OverviewHandler(
   }
 
   private QueueOverview withFailures(QueueOverview line, QueueStats stats, RequestContext context) {
-    ServedQueue queue = service.queues().find(line.getQueueName());
+    ServedQueue queue = queues.queues().find(line.getQueueName());
     if (queue == null) {
       return line.toBuilder().setFailures(QueueFailures.getDefaultInstance()).build();
     }
@@ -122,7 +125,7 @@ record OverviewHandler(
     if (namespace.isEmpty()) {
       return true;
     }
-    ServedQueue queue = service.queues().find(name);
+    ServedQueue queue = queues.queues().find(name);
     return queue != null && queue.record().namespace().equals(namespace);
   }
 

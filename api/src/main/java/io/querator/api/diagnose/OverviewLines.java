@@ -1,6 +1,5 @@
 package io.querator.api.diagnose;
 
-import io.querator.api.QueueLookup;
 import io.querator.api.diagnose.Notice.Subject;
 import io.querator.api.queue.QueueInfos;
 import io.querator.client.message.ExclusiveCounts;
@@ -12,7 +11,6 @@ import io.querator.service.stats.PartitionReport;
 import io.querator.service.stats.QueueStats;
 import io.querator.service.stats.RecentWork;
 import io.querator.service.stats.RecentWork.Kind;
-import io.querator.storage.Micros;
 import io.querator.storage.catalog.QueueDefinition;
 import io.querator.storage.catalog.QueueDefinition.Pause;
 import java.util.Collections;
@@ -43,18 +41,6 @@ public record OverviewLines(
       QueueOverview.newBuilder()
           .addAllWaited(Collections.nCopies(RecentWork.POINTS, 0))
           .getWaitedList();
-
-  static OverviewLines of(
-      QueueLookup queues, Map<String, QueueStats> stats, Set<String> deadQueues) {
-    return new OverviewLines(
-        queues.queues(),
-        stats,
-        deadQueues,
-        new UnservedPartitions(queues.service().member()),
-        Micros.of(queues.service().calendar().instant()),
-        Set.of(),
-        Map.of());
-  }
 
   OverviewLines withResting(Set<String> names) {
     return new OverviewLines(all, stats, deadQueues, unserved, now, names, giveBacks);

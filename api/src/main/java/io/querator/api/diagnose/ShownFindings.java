@@ -4,7 +4,7 @@ import io.querator.api.Caller;
 import io.querator.client.message.NodeFinding;
 import io.querator.client.message.QueueExplainResponse;
 import io.querator.client.message.QueueReason;
-import io.querator.service.NodeService;
+import io.querator.service.stats.ClusterFindings;
 import io.querator.service.stats.ClusterFindings.Reported;
 import io.querator.service.stats.Finding;
 import java.util.LinkedHashMap;
@@ -15,8 +15,8 @@ import java.util.stream.Collectors;
 record ShownFindings(List<Reported> all) {
   private static final int REASONS_MAX = 10;
 
-  static ShownFindings of(NodeService service, Caller caller) {
-    return new ShownFindings(StorageNotices.maySee(caller) ? service.clusterFindings() : List.of());
+  static ShownFindings of(ClusterFindings findings, Caller caller) {
+    return new ShownFindings(StorageNotices.maySee(caller) ? findings.all() : List.of());
   }
 
   List<NodeFinding> messages() {

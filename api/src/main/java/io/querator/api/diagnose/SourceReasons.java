@@ -1,8 +1,8 @@
 package io.querator.api.diagnose;
 
 import io.querator.client.message.QueueReason;
-import io.querator.service.NodeService;
 import io.querator.service.ServedQueue;
+import io.querator.service.stats.ClusterStats;
 import io.querator.service.stats.QueueStats;
 import io.querator.service.stats.RecentWork;
 import io.querator.storage.catalog.KeepRule;
@@ -13,7 +13,7 @@ import java.util.stream.Stream;
 /// Explains why a subscription copies nothing from an ordinary queue that has no workers. Such a
 /// queue is usually meant to be a topic, but a producer has created it before the topic was
 /// declared.
-record SourceReasons(NodeService service) {
+record SourceReasons(ClusterStats clusterStats) {
   /// The most sources whose statistics one call collects.
   private static final int SOURCES_MAX = 10;
 
@@ -26,7 +26,7 @@ record SourceReasons(NodeService service) {
         shown.stream()
             .filter(other -> needsWorkers(other) && feeds(other, queue))
             .limit(SOURCES_MAX)
-            .map(source -> service.stats().of(source));
+            .map(clusterStats::of);
     return Stream.concat(own, sources)
         .filter(SourceReasons::isUnworked)
         .map(SourceReasons::reason)

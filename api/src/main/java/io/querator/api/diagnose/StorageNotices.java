@@ -6,8 +6,9 @@ import io.querator.client.Permission;
 import io.querator.client.message.Outbox;
 import io.querator.client.message.StorageNotice;
 import io.querator.cluster.NodeId;
-import io.querator.service.NodeService;
+import io.querator.service.stats.HealthPeers;
 import io.querator.service.stats.StorageTrouble;
+import io.querator.service.stats.StorageTroubles;
 import io.querator.storage.outbox.OutboxTable;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -15,29 +16,26 @@ import java.util.List;
 import java.util.function.Supplier;
 
 /// Creates the warnings about storages and outboxes in an overview.
-final class StorageNotices {
+record StorageNotices(NodeId here, StorageTroubles troubles, HealthPeers peers) {
   private static final double OUTBOX_LATE_SECONDS = 60;
-
-  private StorageNotices() {}
 
   /// Returns the warnings of all nodes that have just reported their statistics. The list is empty
   /// for a caller who may not see the cluster's health.
   ///
   /// @param silent the nodes that have not reported
-  static List<StorageNotice> of(
-      NodeService service, List<NodeId> silent, Caller caller, Supplier<List<Outbox>> outboxes) {
+  List<StorageNotice> of(List<NodeId> silent, Caller caller, Supplier<List<Outbox>> outboxes) {
     if (!maySee(caller)) {
       return List.of();
     }
     List<StorageNotice> notices = new ArrayList<>();
-    service.troubles().forEach(one -> notices.add(message(service.member().node(), one)));
-    for (NodeId node : service.peers().others()) {
+    troubles.all().forEach(one -> notices.add(message(here, one)));
+    for (NodeId node : peers.others()) {
       if (!silent.contains(node)) {
-        service.peers().troubles(node).forEach(one -> notices.add(message(node, one)));
+        peers.troubles(node).forEach(one -> notices.add(message(node, one)));
       }
     }
     for (Outbox outbox : outboxes.get()) {
-      String node = outbox.getNode().isEmpty() ? service.member().node().value() : outbox.getNode();
+      String node = outbox.getNode().isEmpty() ? here.value() : outbox.getNode();
       StorageNotice.Builder notice =
           StorageNotice.newBuilder().setNode(node).setStorage(outbox.getName());
       addOutbox(outbox, notice, notices);

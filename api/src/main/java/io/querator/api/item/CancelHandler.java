@@ -19,10 +19,11 @@ import io.querator.queue.ItemId;
 import io.querator.queue.JobCommand;
 import io.querator.queue.cancel.CancelDelivery;
 import io.querator.queue.cancel.CancelResult;
-import io.querator.service.NodeService;
 import io.querator.service.ServedQueue;
 import io.querator.service.job.Job;
+import io.querator.service.routing.PartitionRouter;
 import io.querator.service.routing.PartitionSlot;
+import io.querator.service.transfer.TransferCalls;
 import io.querator.storage.Parallel;
 import io.querator.storage.state.cancel.CancelScope;
 import io.querator.storage.state.cancel.Cancellation;
@@ -38,14 +39,20 @@ import java.util.TreeSet;
 
 /// Handles `queue.cancel`. It locates the jobs and sends their current ids to their partitions. A
 /// job that has moved in between is located again.
-public record CancelHandler(NodeService service, AfterOutbox afterOutbox)
+public record CancelHandler(
+    QueueLookup queues,
+    Deadlines deadlines,
+    JobRoutes jobs,
+    PartitionRouter router,
+    TransferCalls transfers,
+    AfterOutbox afterOutbox)
     implements CallHandler<QueueCancelRequest, QueueCancelResponse> {
   public static final int REASON_BYTES_MAX = 1_024;
   private static final String GONE = "gone";
 
   @Override
   public QueueCancelResponse handle(QueueCancelRequest request, RequestContext context) {
-    ServedQueue queue = new QueueLookup(service).find(request.getQueueName(), context.access());
+    ServedQueue queue = queues.find(request.getQueueName(), context.access());
     Texts.checkSize("reason", request.getReason(), REASON_BYTES_MAX);
     checkIds(request, context.listed());
     if (request.getCancelParts() && !queue.settings().keeping().keeps()) {
@@ -55,7 +62,7 @@ public record CancelHandler(NodeService service, AfterOutbox afterOutbox)
       afterOutbox.await(
           queue, request.getAlias(), context, RequestTimeout.ofWorker(request.getRequestTimeout()));
     }
-    return new Run(service, afterOutbox, queue, request, context).execute();
+    return new Run(queue, request, context).execute();
   }
 
   private static void checkIds(QueueCancelRequest request, int count) {
@@ -68,13 +75,10 @@ public record CancelHandler(NodeService service, AfterOutbox afterOutbox)
   }
 
   /// The state of one call.
-  private static final class Run {
-    private final NodeService service;
-    private final AfterOutbox afterOutbox;
+  private final class Run {
     private final ServedQueue queue;
     private final QueueCancelRequest request;
     private final RequestContext context;
-    private final JobRoutes routes;
     private final Duration timeout;
     private final CancelScope scope;
     private final Map<ItemId, String> states = new HashMap<>();
@@ -82,18 +86,10 @@ public record CancelHandler(NodeService service, AfterOutbox afterOutbox)
     private final Set<String> parents = new HashSet<>();
     private boolean hasSent;
 
-    private Run(
-        NodeService service,
-        AfterOutbox afterOutbox,
-        ServedQueue queue,
-        QueueCancelRequest request,
-        RequestContext context) {
-      this.service = service;
-      this.afterOutbox = afterOutbox;
+    private Run(ServedQueue queue, QueueCancelRequest request, RequestContext context) {
       this.queue = queue;
       this.request = request;
       this.context = context;
-      routes = new JobRoutes(service);
       timeout = RequestTimeout.ofWorker(request.getRequestTimeout());
       scope =
           context.caller().enforced()
@@ -126,7 +122,7 @@ public record CancelHandler(NodeService service, AfterOutbox afterOutbox)
       if (ids.isEmpty()) {
         response.addItemsBuilder().setState(GONE);
       }
-      CancelDelivery delivery = new CancelDelivery(service.transfers());
+      CancelDelivery delivery = new CancelDelivery(transfers);
       if (request.getCancelParts()) {
         Cancellation cause = new Cancellation(List.of(), request.getReason(), scope);
         response.setPartsOpen(!delivery.haveEnded(parents, cause, partQueues));
@@ -143,7 +139,7 @@ public record CancelHandler(NodeService service, AfterOutbox afterOutbox)
                   request.getAfterOutbox(),
                   context,
                   timeout,
-                  () -> routes.locate(queue, "", request.getAlias(), context, timeout))
+                  () -> jobs.locate(queue, "", request.getAlias(), context, timeout))
               .stream()
               .map(Job::origin)
               .toList();
@@ -156,7 +152,7 @@ public record CancelHandler(NodeService service, AfterOutbox afterOutbox)
 
     /// Whether the queue has other partitions by now. This node may have missed a resize.
     private boolean isOutdated(List<PartitionSlot> searched) {
-      var _ = new QueueLookup(service).findCurrent(queue.name(), context.access());
+      var _ = queues.findCurrent(queue.name(), context.access());
       return !queue.partitions().equals(searched);
     }
 
@@ -184,12 +180,12 @@ public record CancelHandler(NodeService service, AfterOutbox afterOutbox)
       Map<ItemId, ItemId> open = new HashMap<>();
       ids.forEach(id -> open.put(id, id));
       while (!open.isEmpty()) {
-        Map<ItemId, Job> jobs =
-            routes.locateUnlessDamaged(queue, Set.copyOf(open.values()), context, timeout);
-        Map<ItemId, String> byRow = cancelRows(jobs.values());
+        Map<ItemId, Job> found =
+            jobs.locateUnlessDamaged(queue, Set.copyOf(open.values()), context, timeout);
+        Map<ItemId, String> byRow = cancelRows(found.values());
         Map.copyOf(open)
             .forEach((id, wanted) -> {
-              Job job = jobs.get(wanted);
+              Job job = found.get(wanted);
               String state = job == null ? GONE : byRow.get(job.id());
               if (state == null) {
                 open.put(id, requireNonNull(job).origin());
@@ -248,9 +244,9 @@ public record CancelHandler(NodeService service, AfterOutbox afterOutbox)
     private Answer send(PartitionSlot slot, List<ItemId> rows) {
       JobCommand.Cancel command =
           new JobCommand.Cancel(rows, request.getReason(), scope, request.getCancelParts());
-      long deadline = new Deadlines(service.clock()).of(context, timeout);
+      long deadline = deadlines.of(context, timeout);
       return new Answer(
-          rows, Refusals.value(slot.index(), service.router().onOwner(slot, command, deadline)));
+          rows, Refusals.value(slot.index(), router.onOwner(slot, command, deadline)));
     }
   }
 }

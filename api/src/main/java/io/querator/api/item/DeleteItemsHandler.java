@@ -32,10 +32,10 @@ final class DeleteItemsHandler implements CallHandler<StorageItemsDeleteRequest,
   private final JobRoutes jobs;
   private final PartitionCall<StorageItemsDeleteRequest, Reply> partition;
 
-  DeleteItemsHandler(QueueLookup queues, Deadlines deadlines, Routes routes) {
+  DeleteItemsHandler(QueueLookup queues, Deadlines deadlines, Routes routes, JobRoutes jobs) {
     this.queues = queues;
     this.deadlines = deadlines;
-    jobs = new JobRoutes(queues.service());
+    this.jobs = jobs;
     partition =
         routes.onPartitions(
             Call.STORAGE_ITEMS_DELETE, StorageItemsDeleteRequest::getQueueName, this::deleteIn);
@@ -108,8 +108,7 @@ final class DeleteItemsHandler implements CallHandler<StorageItemsDeleteRequest,
       RequestContext context) {
     List<ItemId> ids = ids(request);
 
-    PartitionJobs here =
-        queues.service().jobs().in(queue, slot, deadlines.of(context, ItemSearches.TIMEOUT));
+    PartitionJobs here = jobs.in(queue, slot, deadlines.of(context, ItemSearches.TIMEOUT));
     return reply(
         ids,
         JobRoutes.value(

@@ -28,15 +28,15 @@ import java.util.Optional;
 
 /// Handles `storage/items.find`.
 public final class FindItemHandler implements CallHandler<StorageItemsFindRequest, QueueItem> {
-  private final JobRoutes jobs;
   private final QueueLookup queues;
   private final Deadlines deadlines;
+  private final JobRoutes jobs;
   private final PartitionCall<StorageItemsFindRequest, QueueItem> partition;
 
-  public FindItemHandler(QueueLookup queues, Deadlines deadlines, Routes routes) {
+  public FindItemHandler(QueueLookup queues, Deadlines deadlines, Routes routes, JobRoutes jobs) {
     this.queues = queues;
-    jobs = new JobRoutes(queues.service());
     this.deadlines = deadlines;
+    this.jobs = jobs;
     partition =
         routes.onPartitions(
             Call.STORAGE_ITEMS_FIND, StorageItemsFindRequest::getQueueName, this::findIn);
@@ -153,10 +153,7 @@ public final class FindItemHandler implements CallHandler<StorageItemsFindReques
       StorageItemsFindRequest request,
       RequestContext context) {
     Outcome<Optional<ListedItem>> outcome =
-        queues
-            .service()
-            .jobs()
-            .in(queue, slot, deadlines.of(context, timeout(request)))
+        jobs.in(queue, slot, deadlines.of(context, timeout(request)))
             .read(ItemSearches.id(request.getId()), queues.reader(queue, context));
     return ItemSearches.value(slot.index(), outcome, JobRoutes.LONGER_TIMEOUT)
         .map(item -> JobMessages.of(queue, slot, item))

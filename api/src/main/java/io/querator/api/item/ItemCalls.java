@@ -5,6 +5,7 @@ import io.querator.api.ListHandler;
 import io.querator.api.QueueLookup;
 import io.querator.api.field.Deadlines;
 import io.querator.api.field.NameFilters;
+import io.querator.api.job.JobRoutes;
 import io.querator.api.outbox.AfterOutbox;
 import io.querator.api.part.PartsHandler;
 import io.querator.api.quota.Quotas;
@@ -35,19 +36,21 @@ public final class ItemCalls {
   public static void register(
       CallHandlers.Builder calls,
       NodeService service,
+      QueueLookup queues,
       Routes routes,
+      JobRoutes jobs,
       Quotas quotas,
       AfterOutbox afterOutbox,
       SearchItemsHandler.Overview overview) {
-    QueueLookup queues = new QueueLookup(service);
     Deadlines deadlines = new Deadlines(service.clock());
-    DeleteItemsHandler delete = new DeleteItemsHandler(queues, deadlines, routes);
-    RunItemsHandler run = new RunItemsHandler(queues, deadlines, routes);
-    FindItemHandler find = new FindItemHandler(queues, deadlines, routes);
+    DeleteItemsHandler delete = new DeleteItemsHandler(queues, deadlines, routes, jobs);
+    RunItemsHandler run = new RunItemsHandler(queues, deadlines, routes, jobs);
+    FindItemHandler find = new FindItemHandler(queues, deadlines, routes, jobs);
     SearchItemsHandler search =
-        new SearchItemsHandler(queues, deadlines, routes, service.stats(), overview);
-    WaitHandler wait = new WaitHandler(queues, deadlines, routes, quotas, afterOutbox);
-    PartsHandler parts = new PartsHandler(queues, deadlines, routes);
+        new SearchItemsHandler(
+            queues, deadlines, routes, service.stats(), overview, service::allNodesAreNew);
+    WaitHandler wait = new WaitHandler(queues, deadlines, routes, jobs, quotas, afterOutbox);
+    PartsHandler parts = new PartsHandler(queues, deadlines, routes, jobs, service.joins());
     ItemReader items = service.items();
     var ready = new ListItemsHandler(items, ItemReader.Kind.READY, queues, deadlines);
     var scheduled = new ListItemsHandler(items, ItemReader.Kind.SCHEDULED, queues, deadlines);

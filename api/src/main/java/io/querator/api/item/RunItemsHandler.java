@@ -37,10 +37,10 @@ final class RunItemsHandler
   private final JobRoutes jobs;
   private final PartitionCall<StorageItemsRunRequest, StorageItemsRunResponse> partition;
 
-  RunItemsHandler(QueueLookup queues, Deadlines deadlines, Routes routes) {
+  RunItemsHandler(QueueLookup queues, Deadlines deadlines, Routes routes, JobRoutes jobs) {
     this.queues = queues;
     this.deadlines = deadlines;
-    jobs = new JobRoutes(queues.service());
+    this.jobs = jobs;
     partition =
         routes.onPartitions(
             Call.STORAGE_ITEMS_RUN, StorageItemsRunRequest::getQueueName, this::runIn);

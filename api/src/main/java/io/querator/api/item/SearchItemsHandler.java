@@ -35,6 +35,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import java.util.Set;
+import java.util.function.BooleanSupplier;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -49,15 +50,16 @@ public final class SearchItemsHandler
   /// Likewise for one page of a `paged` search. The partitions of the queue share this time.
   private static final Duration PAGE_SCAN = Duration.ofSeconds(2);
 
-  private final ClusterStats clusterStats;
-  private final Overview overview;
   private final QueueLookup queues;
   private final Deadlines deadlines;
+  private final ClusterStats clusterStats;
+  private final Overview overview;
+  private final BooleanSupplier allNodesAreNew;
   private final PartitionCall<StorageItemsSearchRequest, StorageItemsSearchResponse> partition;
 
   /// Computes the statistics and notices of a queue, which each response includes.
   public interface Overview {
-    QueueOverview of(QueueLookup queues, ServedQueue queue, QueueStats stats, CallAccess access);
+    QueueOverview of(ServedQueue queue, QueueStats stats, CallAccess access);
   }
 
   public SearchItemsHandler(
@@ -65,11 +67,13 @@ public final class SearchItemsHandler
       Deadlines deadlines,
       Routes routes,
       ClusterStats clusterStats,
-      Overview overview) {
-    this.overview = overview;
-    this.clusterStats = clusterStats;
+      Overview overview,
+      BooleanSupplier allNodesAreNew) {
     this.queues = queues;
     this.deadlines = deadlines;
+    this.clusterStats = clusterStats;
+    this.overview = overview;
+    this.allNodesAreNew = allNodesAreNew;
     partition =
         routes.onPartitions(
             Call.STORAGE_ITEMS_SEARCH, StorageItemsSearchRequest::getQueueName, this::searchIn);
@@ -86,7 +90,7 @@ public final class SearchItemsHandler
     ServedQueue queue = queues.find(request.getQueueName(), context.access());
     // Previous release: its owners take a `*` literally, and would report no matches.
     if ((request.getKind() + request.getReference()).contains("*")
-        && !queues.service().allNodesAreNew()) {
+        && !allNodesAreNew.getAsBoolean()) {
       throw Refusals.invalid(
           RefusalCode.TOO_OLD, "* cannot be used; a node of the cluster is too old");
     }
@@ -121,7 +125,7 @@ public final class SearchItemsHandler
                 ? searchSorted(queue, query, empty, context)
                 : search(queue, query, from, empty, context);
     return answer
-        .setFigures(overview.of(queues, queue, stats, context.access()))
+        .setFigures(overview.of(queue, stats, context.access()))
         .setNamespace(queue.record().namespace())
         .build();
   }
@@ -199,7 +203,7 @@ public final class SearchItemsHandler
       PartitionSlot slot,
       StorageItemsSearchRequest part,
       RequestContext context) {
-    boolean mayBeOld = !queues.service().allNodesAreNew();
+    boolean mayBeOld = !allNodesAreNew.getAsBoolean();
     StorageItemsSearchResponse found = partition.on(queue, slot, part, context);
     return mayBeOld ? ExactMatches.of(part, found) : found;
   }

@@ -84,9 +84,9 @@ final class WaitHandler implements CallHandler<QueueWaitRequest, QueueItem> {
 
   private final QueueLookup queues;
   private final Deadlines deadlines;
-  private final AfterOutbox afterOutbox;
-  private final Quotas quotas;
   private final JobRoutes jobs;
+  private final Quotas quotas;
+  private final AfterOutbox afterOutbox;
 
   private final PartitionCall<QueueWaitRequest, QueueItem> partition;
   private final Semaphore places = new Semaphore(WAITING_MAX);
@@ -95,13 +95,14 @@ final class WaitHandler implements CallHandler<QueueWaitRequest, QueueItem> {
       QueueLookup queues,
       Deadlines deadlines,
       Routes routes,
+      JobRoutes jobs,
       Quotas quotas,
       AfterOutbox afterOutbox) {
-    this.afterOutbox = afterOutbox;
     this.queues = queues;
     this.deadlines = deadlines;
+    this.jobs = jobs;
     this.quotas = quotas;
-    jobs = new JobRoutes(queues.service());
+    this.afterOutbox = afterOutbox;
     partition = routes.onPartitions(Call.QUEUE_WAIT, QueueWaitRequest::getQueueName, this::waitIn);
   }
 
@@ -313,11 +314,7 @@ final class WaitHandler implements CallHandler<QueueWaitRequest, QueueItem> {
   private Outcome<Optional<PartitionJobs.Watched>> watch(
       ItemReader items, ServedQueue queue, PartitionSlot slot, ItemId id) {
     try {
-      return queues
-          .service()
-          .jobs()
-          .in(queue, slot, now() + Micros.of(READ_TIMEOUT))
-          .watch(id, items);
+      return jobs.in(queue, slot, now() + Micros.of(READ_TIMEOUT)).watch(id, items);
     } catch (StorageException.Unavailable | StorageException.Fenced e) {
       return new Outcome.NotExecuted<>(Outcome.Reason.FAILING);
     }

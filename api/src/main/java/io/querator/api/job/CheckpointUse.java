@@ -6,14 +6,14 @@ import io.querator.api.field.KeepFields;
 import io.querator.queue.InspectCommand;
 import io.querator.queue.ItemId;
 import io.querator.queue.Partition;
-import io.querator.service.NodeService;
 import io.querator.service.ServedQueue;
+import io.querator.service.browse.ItemReader;
 import io.querator.service.routing.PartitionSlot;
 import io.querator.storage.catalog.KeepRule;
 
 /// Decides whether a job may use checkpoints, signals and waits. These need a queue with `keep`,
 /// but a job that has begun to use them can still finish after that setting has been removed.
-public record CheckpointUse(NodeService service) {
+public record CheckpointUse(JobRoutes jobs, ItemReader items) {
   /// Must be called on the owner of the job's partition. Blocks if the queue has no `keep`.
   ///
   /// @param id the job's origin or current id
@@ -37,9 +37,7 @@ public record CheckpointUse(NodeService service) {
         Refusals.value(
             slot.index(), queue.call(slot, new InspectCommand.Describe(new long[0]), deadline));
     return (open == null || open.usesJobFormat())
-        && JobRoutes.value(
-                slot.index(),
-                service.jobs().in(queue, slot, deadline).read(parsed, service.items()))
+        && JobRoutes.value(slot.index(), jobs.in(queue, slot, deadline).read(parsed, items))
             .filter(job -> job.item().extra().usesCheckpoints())
             .isPresent();
   }

@@ -1,15 +1,18 @@
 package io.querator.api.job;
 
+import io.querator.api.QueueLookup;
 import io.querator.api.Refusals;
 import io.querator.api.RequestContext;
 import io.querator.api.field.AliasFields;
 import io.querator.api.field.Deadlines;
 import io.querator.queue.ItemId;
 import io.querator.queue.Outcome;
-import io.querator.service.NodeService;
 import io.querator.service.ServedQueue;
 import io.querator.service.job.Job;
+import io.querator.service.job.JobLocator;
+import io.querator.service.job.PartitionJobs;
 import io.querator.service.routing.PartitionSlot;
+import io.querator.service.routing.Peers;
 import io.querator.service.routing.Placed;
 import java.time.Duration;
 import java.util.Collection;
@@ -20,7 +23,7 @@ import java.util.Optional;
 /// Finds the partition and the current id of a job for a call, on any node. The methods throw
 /// [io.querator.api.ReplyException] with 454 if a partition is unavailable or a scan gives up. Each
 /// `timeout` counts from the start of the call.
-public record JobRoutes(NodeService service) {
+public record JobRoutes(QueueLookup queues, Deadlines deadlines, JobLocator locator, Peers peers) {
   public static final String LONGER_TIMEOUT = "give a longer request_timeout";
   private static final String USE_FIND = "ask storage/items.find for its present id";
 
@@ -29,7 +32,7 @@ public record JobRoutes(NodeService service) {
   /// Returns the jobs that exist, by the given origins or current ids.
   public Map<ItemId, Job> locate(
       ServedQueue queue, Collection<ItemId> ids, RequestContext context, Duration timeout) {
-    Placed<Map<ItemId, Job>> found = locate(queue, ids, false, deadline(context, timeout));
+    Placed<Map<ItemId, Job>> found = locate(queue, ids, false, deadlines.of(context, timeout));
     return value(found.partition(), found.outcome());
   }
 
@@ -37,14 +40,14 @@ public record JobRoutes(NodeService service) {
   /// damaged row.
   public Map<ItemId, Job> locateUnlessDamaged(
       ServedQueue queue, Collection<ItemId> ids, RequestContext context, Duration timeout) {
-    Placed<Map<ItemId, Job>> found = locate(queue, ids, true, deadline(context, timeout));
+    Placed<Map<ItemId, Job>> found = locate(queue, ids, true, deadlines.of(context, timeout));
     return value(found.partition(), found.outcome());
   }
 
   /// Validates the fields `id` and `alias` of a request, and returns the job that they name.
   public Optional<Job> locate(
       ServedQueue queue, String id, String alias, RequestContext context, Duration timeout) {
-    long deadline = deadline(context, timeout);
+    long deadline = deadlines.of(context, timeout);
     if (alias.isEmpty()) {
       Placed<Map<ItemId, Job>> found = locate(queue, List.of(ItemSearches.id(id)), false, deadline);
       return ItemSearches.value(found.partition(), found.outcome(), LONGER_TIMEOUT)
@@ -60,7 +63,7 @@ public record JobRoutes(NodeService service) {
   /// Returns the newest job that has a valid `alias`, even if its queue no longer has `keep`.
   public Optional<Job> withAlias(
       ServedQueue queue, String alias, RequestContext context, Duration timeout) {
-    Placed<Optional<Job>> found = service.jobs().locate(queue, alias, deadline(context, timeout));
+    Placed<Optional<Job>> found = locator.locate(queue, alias, deadlines.of(context, timeout));
     return Refusals.value(found.partition(), found.outcome());
   }
 
@@ -70,14 +73,25 @@ public record JobRoutes(NodeService service) {
       ServedQueue queue, Collection<ItemId> ids, boolean failsOnDamage, long deadline) {
     List<ItemId> foreign =
         ids.stream().filter(id -> queue.partition(id.partition()) == null).toList();
-    Placed<Map<ItemId, Job>> found = service.jobs().locate(queue, ids, failsOnDamage, deadline);
+    Placed<Map<ItemId, Job>> found = locator.locate(queue, ids, failsOnDamage, deadline);
     boolean hasNewPartition =
         found.outcome() instanceof Outcome.Done<Map<ItemId, Job>>(var jobs)
             && !jobs.keySet().containsAll(foreign)
-            && !service.peers().others().isEmpty()
-            && service.catchUp(CATALOGUE_TIMEOUT)
+            && !peers.others().isEmpty()
+            && queues.catchUp(CATALOGUE_TIMEOUT)
             && foreign.stream().anyMatch(id -> queue.partition(id.partition()) != null);
-    return hasNewPartition ? service.jobs().locate(queue, ids, failsOnDamage, deadline) : found;
+    return hasNewPartition ? locator.locate(queue, ids, failsOnDamage, deadline) : found;
+  }
+
+  /// Like `locate`, but returns a failure instead of throwing it, and does not read the catalogue.
+  public Placed<Map<ItemId, Job>> tryLocate(
+      ServedQueue queue, Collection<ItemId> ids, RequestContext context, Duration timeout) {
+    return locator.locate(queue, ids, deadlines.of(context, timeout));
+  }
+
+  /// Returns the jobs of a partition that this node owns.
+  public PartitionJobs in(ServedQueue queue, PartitionSlot slot, long deadline) {
+    return locator.in(queue, slot, deadline);
   }
 
   /// Returns the only partition that can have the job. The job need not exist there.
@@ -100,9 +114,5 @@ public record JobRoutes(NodeService service) {
   /// Returns the result of a lookup in one partition.
   public static <R> R value(int partition, Outcome<R> outcome) {
     return ItemSearches.value(partition, outcome, USE_FIND);
-  }
-
-  private long deadline(RequestContext context, Duration timeout) {
-    return new Deadlines(service.clock()).of(context, timeout);
   }
 }

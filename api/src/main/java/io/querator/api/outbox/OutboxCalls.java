@@ -9,14 +9,16 @@ import io.querator.api.work.ItemHeaders;
 import io.querator.api.work.ProduceHandler;
 import io.querator.client.message.QueueProduceItem;
 import io.querator.cluster.Member;
+import io.querator.cluster.member.ClusterMember;
 import io.querator.queue.AddCommand;
 import io.querator.queue.Outcome;
 import io.querator.queue.TransferCommand;
 import io.querator.queue.transfer.TransferTargets;
 import io.querator.service.AdmissionRules;
 import io.querator.service.AdmissionRules.Source;
-import io.querator.service.NodeService;
+import io.querator.service.Queues;
 import io.querator.service.ServedQueue;
+import io.querator.service.transfer.TransferCalls;
 import io.querator.storage.Micros;
 import io.querator.storage.PartitionKey;
 import io.querator.storage.state.BatchDecision;
@@ -38,23 +40,37 @@ public final class OutboxCalls implements OutboxTargets {
   private static final ItemHeaders HEADERS = new ItemHeaders("");
   private static final Logger log = LoggerFactory.getLogger(OutboxCalls.class);
 
-  private final NodeService service;
+  private final Queues queues;
+  private final ClusterMember member;
+  private final AdmissionRules admission;
+  private final TransferCalls transfers;
+  private final InstantSource calendar;
   private final Quotas quotas;
 
-  public OutboxCalls(NodeService service, Quotas quotas) {
-    this.service = service;
+  public OutboxCalls(
+      Queues queues,
+      ClusterMember member,
+      AdmissionRules admission,
+      TransferCalls transfers,
+      InstantSource calendar,
+      Quotas quotas) {
+    this.queues = queues;
+    this.member = member;
+    this.admission = admission;
+    this.transfers = transfers;
+    this.calendar = calendar;
     this.quotas = quotas;
   }
 
   /// The name of this node.
   public String node() {
-    return service.member().node().value();
+    return member.node().value();
   }
 
   /// The names of the live nodes that can use their storages, or of all live nodes if none can. It
   /// is empty until this node knows them and all queues.
   public List<String> nodes() {
-    List<Member> live = service.queues().isLoaded() ? service.member().view().members() : List.of();
+    List<Member> live = queues.isLoaded() ? member.view().members() : List.of();
     List<Member> able = live.stream().filter(Member::storageReachable).toList();
     return (able.isEmpty() ? live : able).stream().map(one -> one.id().value()).toList();
   }
@@ -65,12 +81,12 @@ public final class OutboxCalls implements OutboxTargets {
   /// @param isClosed whether the outbox with a given name has deleted the rows of a batch. It may
   ///   block, and may throw a [io.querator.storage.StorageException]
   public void keepReceiptsUntil(BiPredicate<String, BatchId> isClosed) {
-    service.transfers().askOutboxesBy(isClosed);
+    transfers.askOutboxesBy(isClosed);
   }
 
   /// Whether this node must not connect to any outbox.
   public boolean isOnHold() {
-    return service.admission().isOnHold();
+    return admission.isOnHold();
   }
 
   @Override
@@ -80,19 +96,19 @@ public final class OutboxCalls implements OutboxTargets {
 
   @Override
   public Optional<Target> find(String queue) {
-    AdmissionRules rules = service.admission();
-    return Optional.ofNullable(service.queues().find(queue))
-        .map(one -> new Target(one.record().namespace(), !rules.accepts(one, Source.OUTBOX, 0)));
+    return Optional.ofNullable(queues.find(queue))
+        .map(
+            one -> new Target(one.record().namespace(), !admission.accepts(one, Source.OUTBOX, 0)));
   }
 
   @Override
   public CheckedItem check(String queue, QueueProduceItem item, Instant createdAt) {
-    ServedQueue served = service.queues().find(queue);
+    ServedQueue served = queues.find(queue);
     if (served != null) {
       PushRoutes.check(served.record().definition(), List.of(item));
       AliasFields.check(item.getAlias(), served);
     }
-    Instant now = service.calendar().instant();
+    Instant now = calendar.instant();
     InstantSource insertedAt = InstantSource.fixed(createdAt.isAfter(now) ? now : createdAt);
     AddCommand.NewItem checked = ProduceHandler.newItem(item, HEADERS, insertedAt);
     if (!item.getAlias().isEmpty() && checked.unique() != null) {
@@ -109,20 +125,18 @@ public final class OutboxCalls implements OutboxTargets {
 
   @Override
   public int reserve(String name, int items) {
-    ServedQueue queue = service.queues().find(name);
+    ServedQueue queue = queues.find(name);
     // If the queue has just been deleted, routing finds no partition for the items.
-    return queue == null
-        ? items
-        : service.admission().decide(queue, Source.OUTBOX, items).accepted();
+    return queue == null ? items : admission.decide(queue, Source.OUTBOX, items).accepted();
   }
 
   @Override
   public List<Route> route(String name, List<CheckedItem> items) {
-    ServedQueue queue = service.queues().find(name);
+    ServedQueue queue = queues.find(name);
     if (queue == null) {
       return List.of();
     }
-    Instant now = service.calendar().instant();
+    Instant now = calendar.instant();
     AddCommand.Produce all =
         new AddCommand.Produce(items.stream().map(one -> one.item).toList(), Micros.of(now), null);
     int partition = queue.partitionForNew();
@@ -142,7 +156,7 @@ public final class OutboxCalls implements OutboxTargets {
   public Delivery send(String outbox, BatchId batch, Route route) {
     TransferCommand.AcceptOutbox command =
         new TransferCommand.AcceptOutbox(outbox, batch, route.produce, route.route.admission());
-    return switch (service.transfers().execute(route.queue, route.partition(), command)) {
+    return switch (transfers.execute(route.queue, route.partition(), command)) {
       case Outcome.Done<BatchDecision>(var receipt) -> new Delivery.Answered(receipt);
       case Outcome.NotExecuted<BatchDecision> _ -> new Delivery.NotExecuted();
       case Outcome.Unknown<BatchDecision> _ -> new Delivery.Unknown();
@@ -164,7 +178,7 @@ public final class OutboxCalls implements OutboxTargets {
   @Override
   public Delivery cancel(String outbox, BatchId batch, String queue, PartitionKey partition) {
     TransferCommand.AcceptOutbox command = TransferCommand.AcceptOutbox.cancel(outbox, batch);
-    return switch (service.transfers().execute(queue, partition, command)) {
+    return switch (transfers.execute(queue, partition, command)) {
       case Outcome.Done<BatchDecision>(var receipt) -> new Delivery.Answered(receipt);
       case Outcome.NotExecuted<BatchDecision>(var reason) when reason == Outcome.Reason.DELETED ->
           new Delivery.NotExecuted();

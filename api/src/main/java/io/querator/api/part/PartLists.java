@@ -24,6 +24,7 @@ import io.querator.service.browse.ItemReader;
 import io.querator.service.browse.ListedItem;
 import io.querator.service.join.JoinDiagnosis;
 import io.querator.service.join.JoinSurvey;
+import io.querator.service.join.JoinWatch;
 import io.querator.service.join.OpenJoin;
 import io.querator.service.routing.PartitionSlot;
 import io.querator.storage.item.Heads;
@@ -40,7 +41,7 @@ import java.util.stream.Stream;
 
 /// Reads the parts of an item on the owner of its partition. It returns one page of the ended
 /// parts, or for a search all parts from the pivot on.
-record PartLists(QueueLookup queues, Deadlines deadlines)
+record PartLists(QueueLookup queues, Deadlines deadlines, JobRoutes jobs, JoinWatch joins)
     implements PartitionHandler<QueuePartsRequest, QueuePartsResponse> {
   private static final Duration SEARCH_TIMEOUT = Duration.ofSeconds(5);
 
@@ -91,10 +92,7 @@ record PartLists(QueueLookup queues, Deadlines deadlines)
     ListedItem item =
         JobRoutes.value(
                 slot.index(),
-                queues
-                    .service()
-                    .jobs()
-                    .in(queue, slot, deadline)
+                jobs.in(queue, slot, deadline)
                     .read(id, PartsHandler.searches(request) ? items : items.withoutDetails()))
             .orElseThrow(() -> PartsHandler.missing(id));
     Partition open = slot.partition(deadline);
@@ -109,18 +107,13 @@ record PartLists(QueueLookup queues, Deadlines deadlines)
     if (split != null && split.total() > 0 && PartsHandler.searches(request)) {
       OpenJoin join =
           OpenJoin.of(slot, item.item().head(), extra, item.suspension() == Suspension.PARTS);
-      JoinSurvey survey =
-          new JoinSurvey(
-              queues.service(), slot, reader, memory, deadlines.of(context, SEARCH_TIMEOUT));
+      JoinSurvey survey = joins.survey(slot, reader, memory, deadlines.of(context, SEARCH_TIMEOUT));
       parts =
           survey.of(List.of(join)).stream()
               .findFirst()
               .map(result ->
                   Stream.concat(
-                          open(
-                              result,
-                              request,
-                              new JoinDiagnosis(queues.service(), memory, deadline)),
+                          open(result, request, joins.diagnosis(memory, deadline)),
                           request.getOpen()
                               ? Stream.empty()
                               : ended(result.progress(), reader, memory).stream())

@@ -18,6 +18,7 @@ import io.querator.client.message.QueuePartsRequest;
 import io.querator.client.message.QueuePartsResponse;
 import io.querator.queue.ItemId;
 import io.querator.service.ServedQueue;
+import io.querator.service.join.JoinWatch;
 import io.querator.service.join.PartState;
 import io.querator.service.routing.PartitionSlot;
 import io.querator.storage.item.ErrorCause;
@@ -37,12 +38,15 @@ public final class PartsHandler implements CallHandler<QueuePartsRequest, QueueP
   private static final int LIMIT_MAX = 1_000;
 
   private final QueueLookup queues;
+  private final JobRoutes jobs;
   private final PartLists lists;
   private final PartitionCall<QueuePartsRequest, QueuePartsResponse> partition;
 
-  public PartsHandler(QueueLookup queues, Deadlines deadlines, Routes routes) {
+  public PartsHandler(
+      QueueLookup queues, Deadlines deadlines, Routes routes, JobRoutes jobs, JoinWatch joins) {
     this.queues = queues;
-    lists = new PartLists(queues, deadlines);
+    this.jobs = jobs;
+    lists = new PartLists(queues, deadlines, jobs, joins);
     partition = routes.onPartitions(Call.QUEUE_PARTS, QueuePartsRequest::getQueueName, lists);
   }
 
@@ -57,7 +61,6 @@ public final class PartsHandler implements CallHandler<QueuePartsRequest, QueueP
         queues.find(request.getQueueName(), context.access(), Permission.QUEUE_STATS);
     ItemId id = ItemSearches.id(request.getId());
     check(request);
-    JobRoutes jobs = new JobRoutes(queues.service());
     // The id of a leased job names its partition, so the job need not be looked up.
     Optional<QueuePartsResponse> leased =
         Optional.ofNullable(jobs.needsLookup(queue) ? queue.partition(id.partition()) : null)

@@ -5,13 +5,14 @@ import io.querator.api.QueueLookup;
 import io.querator.api.Refusals;
 import io.querator.api.quota.Quotas;
 import io.querator.client.Permission;
-import io.querator.service.NodeService;
 import io.querator.service.ServedQueue;
+import io.querator.service.catalog.QueueDefinitions;
 import io.querator.storage.PartitionKey;
 import io.querator.storage.catalog.PartitionRecord;
 import io.querator.storage.catalog.QueueDefinition;
 import io.querator.storage.catalog.QueueRecord;
 import java.time.Instant;
+import java.time.InstantSource;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -20,23 +21,25 @@ import org.jspecify.annotations.Nullable;
 /// The queues as they would be after the puts that have been planned so far. Only the request's
 /// thread uses it.
 public final class Draft {
-  private final NodeService service;
-  private final Quotas quotas;
   private final QueueLookup stored;
+  private final QueueDefinitions definitions;
+  private final InstantSource calendar;
+  private final Quotas quotas;
   private final Map<String, QueueRecord> changed = new HashMap<>();
   private final Map<String, Integer> newByNamespace = new HashMap<>();
   private int newQueues;
   private int newPartitions;
 
-  Draft(NodeService service, Quotas quotas) {
-    this.service = service;
+  Draft(QueueLookup stored, QueueDefinitions definitions, InstantSource calendar, Quotas quotas) {
+    this.stored = stored;
+    this.definitions = definitions;
+    this.calendar = calendar;
     this.quotas = quotas;
-    stored = new QueueLookup(service);
   }
 
   /// Returns the queue or null, without checking a permission.
   public @Nullable QueueRecord find(String name) {
-    ServedQueue queue = service.queues().find(name);
+    ServedQueue queue = stored.queues().find(name);
     return changed.containsKey(name) || queue == null ? changed.get(name) : queue.record();
   }
 
@@ -72,7 +75,7 @@ public final class Draft {
             + Math.max(
                 0,
                 definition.partitions() - (before == null ? 0 : before.definition().partitions()));
-    Refusals.changed(name, service.definitions().roomFor(queues, partitions), "");
+    Refusals.changed(name, definitions.roomFor(queues, partitions), "");
     if (before == null) {
       quotas.checkQueues(namespace, newByNamespace.getOrDefault(namespace, 0) + 1);
       newByNamespace.merge(namespace, 1, Integer::sum);
@@ -87,7 +90,7 @@ public final class Draft {
 
   /// The record has only partition 0, whose key identifies the target of a subscription.
   private QueueRecord newRecord(String name, String namespace, QueueDefinition definition) {
-    Instant now = service.calendar().instant();
+    Instant now = calendar.instant();
     PartitionRecord first =
         new PartitionRecord(0, new PartitionKey(newQueues), "", PartitionRecord.State.ACTIVE);
     return new QueueRecord(name, 0, namespace, now, now, definition, List.of(first), 1, now);

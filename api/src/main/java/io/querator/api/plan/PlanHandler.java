@@ -17,9 +17,10 @@ import io.querator.client.message.PlannedChange;
 import io.querator.client.message.PlannedPut;
 import io.querator.client.message.QueuesPlanRequest;
 import io.querator.client.message.QueuesPlanResponse;
-import io.querator.service.NodeService;
+import io.querator.service.catalog.QueueDefinitions;
 import io.querator.storage.catalog.QueueRecord;
 import java.time.Duration;
+import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -28,6 +29,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.function.Function;
+import java.util.function.Supplier;
 
 /// Handles `queues.plan`, which checks a series of put calls and reports what they would change.
 ///
@@ -40,8 +42,8 @@ public final class PlanHandler implements CallHandler<QueuesPlanRequest, QueuesP
   private static final int WARNING_CHARS_MAX = 1 << 20;
   private static final Duration CATALOGUE_TIMEOUT = Duration.ofSeconds(10);
 
-  private final NodeService service;
-  private final Quotas quotas;
+  private final QueueLookup queues;
+  private final Supplier<Draft> drafts;
   private final List<Kind<?>> kinds;
 
   private record Kind<Q extends Message>(
@@ -62,14 +64,15 @@ public final class PlanHandler implements CallHandler<QueuesPlanRequest, QueuesP
       return this;
     }
 
-    public PlanHandler build(NodeService service, Quotas quotas) {
-      return new PlanHandler(service, quotas, kinds);
+    public PlanHandler build(
+        QueueLookup queues, QueueDefinitions definitions, InstantSource calendar, Quotas quotas) {
+      return new PlanHandler(queues, () -> new Draft(queues, definitions, calendar, quotas), kinds);
     }
   }
 
-  private PlanHandler(NodeService service, Quotas quotas, List<Kind<?>> kinds) {
-    this.service = service;
-    this.quotas = quotas;
+  private PlanHandler(QueueLookup queues, Supplier<Draft> drafts, List<Kind<?>> kinds) {
+    this.queues = queues;
+    this.drafts = drafts;
     this.kinds = List.copyOf(kinds);
   }
 
@@ -81,8 +84,8 @@ public final class PlanHandler implements CallHandler<QueuesPlanRequest, QueuesP
       throw Refusals.invalid(
           "puts is invalid; give 1 to 50000 puts, each with one of queue, subscription, schedule and push");
     }
-    new QueueLookup(service).checkLoaded();
-    if (!service.catchUp(CATALOGUE_TIMEOUT)) {
+    queues.checkLoaded();
+    if (!queues.catchUp(CATALOGUE_TIMEOUT)) {
       throw Refusals.notReady("the queue definitions could not be read in time");
     }
     Plan plan = new Plan(context);
@@ -96,7 +99,7 @@ public final class PlanHandler implements CallHandler<QueuesPlanRequest, QueuesP
   /// The state of one request.
   private final class Plan {
     private final RequestContext context;
-    private final Draft draft = new Draft(service, quotas);
+    private final Draft draft = drafts.get();
     private final Map<Class<?>, Function<Message, PlannedChange>> planners = new HashMap<>();
     private final Set<String> refusedQueues = new HashSet<>();
     private int differences;

@@ -2,8 +2,9 @@ package io.querator.api.push;
 
 import static java.util.Objects.requireNonNull;
 
-import io.querator.service.NodeService;
+import io.querator.api.field.Deadlines;
 import io.querator.service.ServedQueue;
+import io.querator.service.catalog.QueueDefinitions;
 import io.querator.service.ownership.OwnerTask;
 import io.querator.service.routing.PartitionSlot;
 import java.time.Duration;
@@ -17,7 +18,8 @@ import org.jspecify.annotations.Nullable;
 public final class PushTask implements OwnerTask {
   private static final Duration INTERVAL = Duration.ofMillis(250);
 
-  private final NodeService service;
+  private final QueueDefinitions definitions;
+  private final Deadlines deadlines;
   private final Function<PushedQueue, Consumer> starter;
 
   /// Pushes the items of one queue. Its methods are called by one thread at a time.
@@ -32,14 +34,11 @@ public final class PushTask implements OwnerTask {
     void stop();
   }
 
-  private PushTask(NodeService service, Function<PushedQueue, Consumer> starter) {
-    this.service = service;
+  public PushTask(
+      QueueDefinitions definitions, Deadlines deadlines, Function<PushedQueue, Consumer> starter) {
+    this.definitions = definitions;
+    this.deadlines = deadlines;
     this.starter = starter;
-  }
-
-  /// Starts consumers from now on, until the service closes.
-  public static void schedule(NodeService service, Function<PushedQueue, Consumer> starter) {
-    service.schedule(new PushTask(service, starter));
   }
 
   @Override
@@ -72,7 +71,12 @@ public final class PushTask implements OwnerTask {
   @Override
   public Job start(ServedQueue queue, PartitionSlot slot) {
     PushedQueue pushed =
-        new PushedQueue(service, queue, slot, requireNonNull(queue.record().definition().push()));
+        new PushedQueue(
+            definitions,
+            deadlines,
+            queue,
+            slot,
+            requireNonNull(queue.record().definition().push()));
     return new Job() {
       /// It is started by the first step, because this method runs on the service thread.
       private @Nullable Consumer consumer;

@@ -3,21 +3,23 @@ package io.querator.api.push;
 import io.querator.client.message.PushStatus;
 import io.querator.queue.PendingWork;
 import io.querator.queue.ProgressTimer;
-import io.querator.service.NodeService;
 import io.querator.service.ServedQueue;
 import io.querator.service.ownership.OwnerTask;
 import io.querator.service.routing.PartitionSlot;
+import io.querator.service.stats.ClusterStats;
 import io.querator.service.stats.QueueStats;
 import io.querator.service.stats.RecentWork;
 import io.querator.service.stats.RecentWork.Kind;
 import io.querator.storage.Micros;
 import java.time.Duration;
+import java.time.InstantSource;
 import java.util.List;
 import java.util.Optional;
 
 /// Notices when a queue has items to push and none of them moves. It runs apart from [PushTask] and
 /// reads the queue's own counters, so it also notices a pusher that hangs or has never started.
-public record PushWatch(NodeService service, LocalPush local) implements OwnerTask {
+public record PushWatch(ClusterStats clusterStats, InstantSource calendar, LocalPush local)
+    implements OwnerTask {
   @Override
   public String name() {
     return "push-watch";
@@ -45,8 +47,8 @@ public record PushWatch(NodeService service, LocalPush local) implements OwnerTa
         PushStatus status =
             local.statuses().apply(queue.name()).orElse(PushStatus.getDefaultInstance());
         boolean isPending =
-            !queue.settings().paused() && isPending(status, service.stats().ofOwners(queue));
-        slot.reportPush(timer.observe(isPending, "", Micros.of(service.calendar().instant())));
+            !queue.settings().paused() && isPending(status, clusterStats.ofOwners(queue));
+        slot.reportPush(timer.observe(isPending, "", Micros.of(calendar.instant())));
         return Optional.of(RecentWork.STEP);
       }
 

@@ -3,9 +3,9 @@ package io.querator.api.push;
 import io.querator.api.field.Deadlines;
 import io.querator.client.Limits;
 import io.querator.queue.budget.Account;
-import io.querator.service.NodeService;
 import io.querator.service.ServedQueue;
 import io.querator.service.catalog.DefinitionResult;
+import io.querator.service.catalog.QueueDefinitions;
 import io.querator.service.routing.PartitionSlot;
 import io.querator.storage.catalog.PushTarget;
 import io.querator.storage.catalog.QueueDefinition;
@@ -28,14 +28,21 @@ public final class PushedQueue {
 
   private static final Logger audit = LoggerFactory.getLogger("audit");
 
-  private final NodeService service;
+  private final QueueDefinitions definitions;
+  private final Deadlines deadlines;
   private final ServedQueue queue;
   private final PartitionSlot slot;
   private final PushTarget target;
   private final boolean allowsPrefetch;
 
-  PushedQueue(NodeService service, ServedQueue queue, PartitionSlot slot, PushTarget target) {
-    this.service = service;
+  PushedQueue(
+      QueueDefinitions definitions,
+      Deadlines deadlines,
+      ServedQueue queue,
+      PartitionSlot slot,
+      PushTarget target) {
+    this.definitions = definitions;
+    this.deadlines = deadlines;
     this.queue = queue;
     this.slot = slot;
     this.target = target;
@@ -122,12 +129,10 @@ public final class PushedQueue {
   /// @throws io.querator.storage.StorageException if the catalogue is unavailable
   public boolean pause() {
     DefinitionResult result =
-        service
-            .definitions()
-            .updateIfNeeded(
-                name(),
-                stored -> PushDefinitions.paused(stored.definition(), target),
-                new Deadlines(service.clock()).ofDefinition());
+        definitions.updateIfNeeded(
+            name(),
+            stored -> PushDefinitions.paused(stored.definition(), target),
+            deadlines.ofDefinition());
     if (result == DefinitionResult.DONE) {
       audit
           .atWarn()

@@ -13,7 +13,6 @@ import io.querator.client.Limits;
 import io.querator.client.Permission;
 import io.querator.client.message.QueueInfo;
 import io.querator.client.message.Reply;
-import io.querator.service.NodeService;
 import io.querator.service.catalog.DefinitionResult;
 import io.querator.service.catalog.QueueDefinitions;
 import io.querator.storage.catalog.DeadLetterRule;
@@ -26,7 +25,8 @@ import java.time.Duration;
 
 /// Handles `queues.create`.
 public record CreateQueueHandler(
-    NodeService service,
+    QueueLookup queues,
+    QueueDefinitions definitions,
     QueueChecks checks,
     Namespaces namespaces,
     Quotas quotas,
@@ -54,8 +54,8 @@ public record CreateQueueHandler(
     String namespace = Namespaces.orDefault(info.getNamespace());
     access.checkChosen(namespace, name);
     namespaces.checkExists(namespace);
-    new QueueLookup(service).checkLoaded();
-    if (service.queues().find(name) != null) {
+    queues.checkLoaded();
+    if (queues.queues().find(name) != null) {
       throw Refusals.exists(name);
     }
     QueueChecks.newName("queue name", name);
@@ -96,7 +96,7 @@ public record CreateQueueHandler(
   /// name would receive their dead items, so the caller must also have the permission to create
   /// those queues.
   private void checkInherits(String name, CallAccess access) {
-    service
+    queues
         .queues()
         .withDeadQueue(name)
         .forEach(queue ->
@@ -106,7 +106,6 @@ public record CreateQueueHandler(
   /// Creates the queue, and deletes it again if its namespace was deleted concurrently.
   /// [io.querator.access.AccessCalls] handles the other side of this race.
   DefinitionResult create(String name, String namespace, QueueDefinition definition) {
-    QueueDefinitions definitions = service.definitions();
     DefinitionResult created =
         definitions.create(name, namespace, definition, deadlines.ofDefinition());
     if (created == DefinitionResult.DONE

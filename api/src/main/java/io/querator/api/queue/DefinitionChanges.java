@@ -13,8 +13,9 @@ import io.querator.client.QueueDeclaration;
 import io.querator.client.RefusalCode;
 import io.querator.client.message.QueueInfo;
 import io.querator.cluster.Release;
-import io.querator.service.NodeService;
+import io.querator.service.Queues;
 import io.querator.service.catalog.DefinitionResult;
+import io.querator.service.catalog.QueueDefinitions;
 import io.querator.storage.catalog.DeadLetterRule;
 import io.querator.storage.catalog.QueueDefinition;
 import io.querator.storage.catalog.QueueDefinition.Flow;
@@ -24,11 +25,18 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Function;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /// Changes an existing queue for `queues.update` and `queues.put`. A setting that the request does
 /// not name keeps its value.
-record DefinitionChanges(NodeService service, QueueChecks checks, Deadlines deadlines) {
+record DefinitionChanges(
+    Queues queues,
+    QueueDefinitions definitions,
+    WorkAtRisk workAtRisk,
+    Predicate<Release> clusterSupports,
+    QueueChecks checks,
+    Deadlines deadlines) {
   /// A definition that has passed the checks.
   ///
   /// @param lacksDeadQueue whether the dead-letter queue that it names does not exist
@@ -72,10 +80,10 @@ record DefinitionChanges(NodeService service, QueueChecks checks, Deadlines dead
     boolean missing =
         checks.isDeadQueueMissing(
             named, stored.namespace(), stored.definition().deadQueue(), access, lookup);
-    QueueDefinition current = service.queues().effective(stored.name(), before);
+    QueueDefinition current = queues.effective(stored.name(), before);
     QueueDefinition after = applied(current, request);
     after = after.withDeadQueue(after.deadQueue(), choices(current, request, after));
-    return new Change(service.queues().effective(stored.name(), after), missing);
+    return new Change(queues.effective(stored.name(), after), missing);
   }
 
   /// A request that repeats what `queues.info` has shown makes no new choice.
@@ -87,8 +95,7 @@ record DefinitionChanges(NodeService service, QueueChecks checks, Deadlines dead
     // Previous release: its nodes show the default timeout of a dead-letter queue as if it were
     // set.
     boolean setsExpiry =
-        !after.expireTimeout().equals(before.expireTimeout())
-            && service.clusterSupports(Release.V0_9);
+        !after.expireTimeout().equals(before.expireTimeout()) && clusterSupports.test(Release.V0_9);
     return new DeadLetterRule(
         after.deadQueue().isEmpty() && (rule.dropDead() || asksToDrop),
         keepsDefaultName && rule.automaticDeadQueue(),
@@ -137,12 +144,10 @@ record DefinitionChanges(NodeService service, QueueChecks checks, Deadlines dead
     Function<QueueRecord, Optional<QueueDefinition>> withRisks =
         stored -> {
           Optional<QueueDefinition> after = change.apply(stored);
-          after.ifPresent(
-              one -> risks.set(new WorkAtRisk(service).ofChange(name, stored.definition(), one)));
+          after.ifPresent(one -> risks.set(workAtRisk.ofChange(name, stored.definition(), one)));
           return after;
         };
-    DefinitionResult result =
-        service.definitions().updateIfNeeded(name, withRisks, deadlines.ofDefinition());
+    DefinitionResult result = definitions.updateIfNeeded(name, withRisks, deadlines.ofDefinition());
     return new Stored(result, requireNonNull(risks.get()));
   }
 }

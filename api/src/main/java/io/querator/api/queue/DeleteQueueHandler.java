@@ -8,14 +8,19 @@ import io.querator.api.RequestContext;
 import io.querator.api.field.Deadlines;
 import io.querator.client.message.QueuesDeleteRequest;
 import io.querator.client.message.Reply;
-import io.querator.service.NodeService;
 import io.querator.service.ServedQueue;
 import io.querator.service.catalog.DefinitionResult;
+import io.querator.service.catalog.QueueDefinitions;
 import io.querator.storage.catalog.Subscription;
 import java.util.List;
 
 /// Handles `queues.delete`.
-public record DeleteQueueHandler(NodeService service, QueueLookup queues, Deadlines deadlines)
+record DeleteQueueHandler(
+    QueueLookup queues,
+    Deadlines deadlines,
+    QueueDefinitions definitions,
+    WorkAtRisk workAtRisk,
+    SubscriptionChanges subscriptions)
     implements CallHandler<QueuesDeleteRequest, Reply> {
   private static final int WARNINGS_MAX = 200;
 
@@ -26,13 +31,12 @@ public record DeleteQueueHandler(NodeService service, QueueLookup queues, Deadli
     ServedQueue queue = queues.existing(name, context.access());
     List<String> warnings = endingSubscriptions(name, context.access());
     boolean ifUnused = !request.getForce();
-    List<String> risks = ifUnused ? List.of() : new WorkAtRisk(service).ofDeletion(queue);
-    DefinitionResult result =
-        service.definitions().delete(name, ifUnused, deadlines.ofDefinition());
+    List<String> risks = ifUnused ? List.of() : workAtRisk.ofDeletion(queue);
+    DefinitionResult result = definitions.delete(name, ifUnused, deadlines.ofDefinition());
     if (result == DefinitionResult.DONE) {
-      SubscriptionChanges.targetDeleted(service, name, deadlines.ofDefinition());
+      subscriptions.targetDeleted(name, deadlines.ofDefinition());
     }
-    return Refusals.changed(name, result, service.queues().deadQueueOf(name)).toBuilder()
+    return Refusals.changed(name, result, queues.queues().deadQueueOf(name)).toBuilder()
         .addAllWarnings(warnings)
         .addAllWarnings(risks)
         .build();
@@ -40,7 +44,7 @@ public record DeleteQueueHandler(NodeService service, QueueLookup queues, Deadli
 
   /// Describes the subscriptions from and to a queue.
   private List<String> endingSubscriptions(String deleted, CallAccess access) {
-    return service.queues().all().stream()
+    return queues.queues().all().stream()
         .flatMap(source ->
             source.settings().keeping().subscriptions().stream()
                 .filter(one -> source.name().equals(deleted) || one.to().equals(deleted))

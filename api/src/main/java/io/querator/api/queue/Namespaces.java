@@ -2,17 +2,17 @@ package io.querator.api.queue;
 
 import io.querator.access.AccessCalls.NamespaceUse;
 import io.querator.access.AccessData;
+import io.querator.api.QueueLookup;
 import io.querator.api.Refusals;
 import io.querator.api.ReplyException;
 import io.querator.client.Limits;
 import io.querator.client.ReplyCode;
-import io.querator.service.NodeService;
 import io.querator.storage.StorageException;
 import java.time.Duration;
 
 /// Relates namespaces, which are stored in the access data, to queues, which are stored in the
 /// catalogue.
-public record Namespaces(AccessData access, NodeService service) implements NamespaceUse {
+public record Namespaces(AccessData access, QueueLookup queues) implements NamespaceUse {
   private static final Duration CATCH_UP = Duration.ofSeconds(2);
 
   static String orDefault(String given) {
@@ -44,13 +44,13 @@ public record Namespaces(AccessData access, NodeService service) implements Name
 
   @Override
   public boolean hasQueues(String namespace) {
-    return service.queues().all().stream()
+    return queues.queues().all().stream()
         .anyMatch(queue -> queue.record().namespace().equals(namespace));
   }
 
   @Override
   public boolean hasQueuesNow(String namespace) {
-    if (!service.catchUp(CATCH_UP)) {
+    if (!queues.catchUp(CATCH_UP)) {
       throw new StorageException.Unavailable("the queues cannot be read now", null);
     }
     return hasQueues(namespace);
@@ -58,6 +58,6 @@ public record Namespaces(AccessData access, NodeService service) implements Name
 
   @Override
   public boolean hasDamagedQueues() {
-    return !service.queues().damaged().names().isEmpty();
+    return !queues.queues().damaged().names().isEmpty();
   }
 }

@@ -12,12 +12,17 @@ import io.querator.client.Text;
 import io.querator.client.message.QueuePauseRequest;
 import io.querator.client.message.Reply;
 import io.querator.cluster.Release;
-import io.querator.service.NodeService;
+import io.querator.service.catalog.QueueDefinitions;
 import io.querator.storage.catalog.QueueDefinition.Pause;
 import java.util.Optional;
+import java.util.function.Predicate;
 
 /// Handles `queue.pause` and `queue.resume`.
-public record PauseHandler(NodeService service, QueueLookup queues, Deadlines deadlines)
+public record PauseHandler(
+    QueueLookup queues,
+    Deadlines deadlines,
+    QueueDefinitions definitions,
+    Predicate<Release> clusterSupports)
     implements CallHandler<QueuePauseRequest, Reply> {
   private static final String OLDER_NODES =
       "A hold continues in the partitions of nodes older than 0.9.0, until it ends or they restart.";
@@ -35,12 +40,10 @@ public record PauseHandler(NodeService service, QueueLookup queues, Deadlines de
     String name = request.getQueueName();
     return Refusals.changed(
         name,
-        service
-            .definitions()
-            .update(
-                name,
-                before -> before.withPause(added(before.pause(), request)),
-                deadlines.ofDefinition()),
+        definitions.update(
+            name,
+            before -> before.withPause(added(before.pause(), request)),
+            deadlines.ofDefinition()),
         "");
   }
 
@@ -59,13 +62,11 @@ public record PauseHandler(NodeService service, QueueLookup queues, Deadlines de
     Reply done =
         Refusals.changed(
             name,
-            service
-                .definitions()
-                .updateIfNeeded(
-                    name, before -> Optional.of(before.resumed()), deadlines.ofDefinition()),
+            definitions.updateIfNeeded(
+                name, before -> Optional.of(before.resumed()), deadlines.ofDefinition()),
             "");
     // Previous release: its nodes do not end their holds.
-    return service.clusterSupports(Release.V0_9)
+    return clusterSupports.test(Release.V0_9)
         ? done
         : done.toBuilder().addWarnings(OLDER_NODES).build();
   }

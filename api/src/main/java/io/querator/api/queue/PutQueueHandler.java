@@ -14,8 +14,8 @@ import io.querator.client.message.PlannedChange;
 import io.querator.client.message.QueueInfo;
 import io.querator.client.message.QueuesPutRequest;
 import io.querator.client.message.QueuesPutResponse;
-import io.querator.service.NodeService;
 import io.querator.service.catalog.DefinitionResult;
+import io.querator.service.catalog.QueueDefinitions;
 import io.querator.storage.catalog.DeadLetterRule;
 import io.querator.storage.catalog.QueueDefinition;
 import io.querator.storage.catalog.QueueRecord;
@@ -34,16 +34,23 @@ final class PutQueueHandler implements CallHandler<QueuesPutRequest, QueuesPutRe
 
   private final CreateQueueHandler creates;
   private final DefinitionChanges changes;
-  private final NodeService service;
   private final QueueLookup queues;
+  private final QueueDefinitions definitions;
+  private final WorkAtRisk workAtRisk;
   private final QueueChecks checks;
   private final NameLocks creating = new NameLocks();
 
-  PutQueueHandler(CreateQueueHandler creates, DefinitionChanges changes, QueueLookup queues) {
+  PutQueueHandler(
+      CreateQueueHandler creates,
+      DefinitionChanges changes,
+      QueueLookup queues,
+      QueueDefinitions definitions,
+      WorkAtRisk workAtRisk) {
     this.creates = creates;
     this.changes = changes;
     this.queues = queues;
-    service = changes.service();
+    this.definitions = definitions;
+    this.workAtRisk = workAtRisk;
     checks = changes.checks();
   }
 
@@ -98,12 +105,12 @@ final class PutQueueHandler implements CallHandler<QueuesPutRequest, QueuesPutRe
         before == null
             ? Changes.CREATED
             : Changes.updated(
-                QueueInfos.of(before.with(service.queues().effective(name, before.definition()))),
+                QueueInfos.of(before.with(queues.queues().effective(name, before.definition()))),
                 QueueInfos.of(after));
     List<String> risks =
         before == null
             ? List.of()
-            : new WorkAtRisk(service).ofChange(name, before.definition(), after.definition());
+            : workAtRisk.ofChange(name, before.definition(), after.definition());
     return planned.toBuilder().setNewDeadQueue(deadQueue).addAllWarnings(risks).build();
   }
 
@@ -128,7 +135,7 @@ final class PutQueueHandler implements CallHandler<QueuesPutRequest, QueuesPutRe
   /// @return false if another call has created the queue meanwhile
   private boolean create(QueuesPutRequest request, QueueInfo queue, CallAccess access) {
     String name = queue.getQueueName();
-    if (service.queues().find(name) != null) {
+    if (queues.queues().find(name) != null) {
       return false;
     }
     boolean byDefault = !request.hasDeadQueue() && !queue.getDeadQueue().isEmpty();
@@ -144,7 +151,7 @@ final class PutQueueHandler implements CallHandler<QueuesPutRequest, QueuesPutRe
       return false;
     }
     if (result != DefinitionResult.DONE && createdDeadQueue) {
-      var _ = service.definitions().delete(queue.getDeadQueue(), true, deadline());
+      var _ = definitions.delete(queue.getDeadQueue(), true, deadline());
     }
     Refusals.changed(name, result, "");
     return true;
@@ -228,7 +235,7 @@ final class PutQueueHandler implements CallHandler<QueuesPutRequest, QueuesPutRe
       CallAccess access,
       Function<String, @Nullable QueueRecord> lookup) {
     String name = stored.name();
-    QueueDefinition before = service.queues().effective(name, stored.definition());
+    QueueDefinition before = queues.queues().effective(name, stored.definition());
     Change change = changes.check(stored, before, declaration.changes(), access, lookup);
     boolean isUnchanged =
         access.may(Permission.QUEUE_UPDATE, stored.namespace(), name)
@@ -245,7 +252,7 @@ final class PutQueueHandler implements CallHandler<QueuesPutRequest, QueuesPutRe
   /// repeats this request at each start must not be refused, even if it may not change the queue.
   private QueueDefinition withoutChoices(String name, QueueDefinition definition) {
     String deadQueue = definition.deadLetters().automaticDeadQueue() ? "" : definition.deadQueue();
-    return service
+    return queues
         .queues()
         .effective(name, definition.withDeadQueue(deadQueue, DeadLetterRule.NONE));
   }

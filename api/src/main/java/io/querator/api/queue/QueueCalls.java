@@ -9,6 +9,7 @@ import io.querator.api.quota.Quotas;
 import io.querator.api.route.Routes;
 import io.querator.client.Call;
 import io.querator.service.NodeService;
+import io.querator.service.catalog.QueueDefinitions;
 import java.time.Duration;
 
 /// Registers the calls about whole queues.
@@ -21,19 +22,26 @@ public final class QueueCalls {
       CallHandlers.Builder calls,
       PlanHandler.Builder plans,
       NodeService service,
+      QueueLookup queues,
       Routes routes,
+      AutomaticDeadQueues deadQueues,
       AccessData access,
       Quotas quotas) {
-    QueueLookup queues = new QueueLookup(service);
     Deadlines deadlines = new Deadlines(service.clock());
-    QueueChecks checks = new QueueChecks(service);
-    Namespaces namespaces = new Namespaces(access, service);
+    QueueDefinitions definitions = service.definitions();
+    QueueChecks checks = new QueueChecks(queues, definitions.partitionsMax());
+    SubscriptionChanges subscribed =
+        new SubscriptionChanges(service.queues(), definitions, service.transfers());
+    WorkAtRisk workAtRisk = new WorkAtRisk(service.queues(), service.stats(), subscribed);
+    Namespaces namespaces = new Namespaces(access, queues);
     CreateQueueHandler create =
-        new CreateQueueHandler(service, checks, namespaces, quotas, deadlines);
-    DefinitionChanges changes = new DefinitionChanges(service, checks, deadlines);
-    PauseHandler pause = new PauseHandler(service, queues, deadlines);
+        new CreateQueueHandler(queues, definitions, checks, namespaces, quotas, deadlines);
+    DefinitionChanges changes =
+        new DefinitionChanges(
+            service.queues(), definitions, workAtRisk, service::clusterSupports, checks, deadlines);
+    PauseHandler pause = new PauseHandler(queues, deadlines, definitions, service::clusterSupports);
     ClearHandler clear = ClearHandler.of(queues, deadlines, routes);
-    ReloadHandler reload = ReloadHandler.of(service, queues, deadlines, routes);
+    ReloadHandler reload = ReloadHandler.of(queues, deadlines, routes, service::reopen);
     StatsHandler stats =
         new StatsHandler(
             queues, service.calendar(), routes.onNodes(Call.QUEUE_STATS, NODE_TIMEOUT));
@@ -43,11 +51,9 @@ public final class QueueCalls {
     QueuePlacements placements =
         new QueuePlacements(service.storages(), service.moves(), service::allNodesAreNew);
 
-    PutQueueHandler put = new PutQueueHandler(create, changes, queues);
+    PutQueueHandler put = new PutQueueHandler(create, changes, queues, definitions, workAtRisk);
     SubscriptionHandlers subscriptions =
-        new SubscriptionHandlers(service, queues, deadlines, routes);
-
-    AutomaticDeadQueues deadQueues = new AutomaticDeadQueues(service, quotas);
+        new SubscriptionHandlers(queues, deadlines, routes, subscribed);
 
     service.transfers().provideDeadQueuesBy(queue -> deadQueues.provide(queue, create));
     subscriptions.register(calls);
@@ -56,7 +62,9 @@ public final class QueueCalls {
         .onChange(Call.QUEUES_PUT, put)
         .onChange(Call.QUEUES_CREATE, create)
         .onChange(Call.QUEUES_UPDATE, new UpdateQueueHandler(queues, changes))
-        .onChange(Call.QUEUES_DELETE, new DeleteQueueHandler(service, queues, deadlines))
+        .onChange(
+            Call.QUEUES_DELETE,
+            new DeleteQueueHandler(queues, deadlines, definitions, workAtRisk, subscribed))
         .on(Call.QUEUES_LIST, new ListQueuesHandler(queues, placements))
         .on(Call.QUEUES_INFO, new QueueInfoHandler(queues, placements))
         .onChange(Call.QUEUE_PAUSE, pause)

@@ -14,7 +14,6 @@ import io.querator.client.Permission;
 import io.querator.client.RefusalCode;
 import io.querator.client.Text;
 import io.querator.client.message.QueueInfo;
-import io.querator.service.NodeService;
 import io.querator.service.ServedQueue;
 import io.querator.storage.catalog.QueueDefinition;
 import io.querator.storage.catalog.QueueRecord;
@@ -24,7 +23,7 @@ import org.jspecify.annotations.Nullable;
 
 /// Validates a queue's definition. The checks are divided into groups, because different calls run
 /// them in different orders.
-public record QueueChecks(NodeService service) {
+public record QueueChecks(QueueLookup queues, int partitionsMax) {
   /// Makes the checks that need nothing but the request.
   static void syntax(QueueInfo info) {
     name(info.getQueueName());
@@ -168,7 +167,7 @@ public record QueueChecks(NodeService service) {
 
   /// Returns the stored queue, even if another node has just created it, or null.
   @Nullable QueueRecord known(String name) {
-    ServedQueue queue = new QueueLookup(service).knownUnlessNew(name);
+    ServedQueue queue = queues.knownUnlessNew(name);
     return queue == null ? null : queue.record();
   }
 
@@ -186,7 +185,7 @@ public record QueueChecks(NodeService service) {
       throw Refusals.invalid("max attempts is invalid; cannot be negative number");
     }
     checkPartitions(definition.partitions());
-    int partitionsMax = service.definitions().partitionsMax();
+
     if (definition.partitions() > partitionsMax) {
       throw Refusals.invalid("partitions is invalid; cannot be greater than " + partitionsMax);
     }

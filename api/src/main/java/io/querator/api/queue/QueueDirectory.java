@@ -7,8 +7,8 @@ import io.querator.api.Refusals;
 import io.querator.client.Permission;
 import io.querator.queue.ItemId;
 import io.querator.queue.Outcome.Reason;
-import io.querator.service.NodeService;
 import io.querator.service.ServedQueue;
+import io.querator.service.stats.ClusterStats;
 import io.querator.service.stats.PartitionReport;
 import io.querator.service.stats.QueueStats;
 import io.querator.storage.Micros;
@@ -17,6 +17,7 @@ import io.querator.storage.catalog.PartitionRecord;
 import io.querator.storage.catalog.QueueRecord;
 import io.querator.storage.item.Position;
 import java.math.BigInteger;
+import java.time.InstantSource;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
@@ -32,15 +33,17 @@ public final class QueueDirectory {
   private static final List<Permission> QUEUE_PERMISSIONS =
       Arrays.stream(Permission.values()).filter(one -> one.text().startsWith("queue.")).toList();
 
-  private final NodeService service;
   private final QueueLookup queues;
+  private final ClusterStats clusterStats;
+  private final InstantSource calendar;
 
   /// The numbers of a queue's items, by state.
   public record Counts(long waiting, long leased, long scheduled) {}
 
-  public QueueDirectory(NodeService service) {
-    this.service = service;
-    queues = new QueueLookup(service);
+  public QueueDirectory(QueueLookup queues, ClusterStats clusterStats, InstantSource calendar) {
+    this.queues = queues;
+    this.clusterStats = clusterStats;
+    this.calendar = calendar;
   }
 
   /// Returns a queue for which the caller has the permission of `access`.
@@ -110,7 +113,7 @@ public final class QueueDirectory {
   ///
   /// @throws ReplyException if all partitions are unavailable, or the queue has been deleted
   public Counts counts(QueueRecord queue) {
-    QueueStats stats = service.stats().of(queues.find(queue.name()));
+    QueueStats stats = clusterStats.of(queues.find(queue.name()));
     if (stats.partitions().stream().noneMatch(PartitionReport::served)) {
       throw Refusals.notExecuted(queue.partitions().getFirst().index(), Reason.FAILING);
     }
@@ -122,13 +125,13 @@ public final class QueueDirectory {
   /// @throws ReplyException if the queue has been deleted
   public void awaitDeadLetters(QueueRecord queue) {
     if (!queue.definition().deadQueue().isEmpty()) {
-      service.stats().awaitDeadLetters(queues.find(queue.name()));
+      clusterStats.awaitDeadLetters(queues.find(queue.name()));
     }
   }
 
   /// The time by this node's clock, which also sets lease deadlines, in microseconds since 1970.
   public long nowMicros() {
-    return Micros.of(service.calendar().instant());
+    return Micros.of(calendar.instant());
   }
 
   /// Returns the number of the partition that issued an item id, or empty if `id` is malformed or

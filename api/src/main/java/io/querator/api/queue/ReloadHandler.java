@@ -11,14 +11,16 @@ import io.querator.client.Call;
 import io.querator.client.message.QueueReloadRequest;
 import io.querator.client.message.Reply;
 import io.querator.queue.ControlCommand.Reload;
-import io.querator.service.NodeService;
+import io.querator.service.ServedQueue;
+import java.util.function.ObjLongConsumer;
 
 /// Handles `queue.reload`.
 record ReloadHandler(QueueLookup queues, PartitionCall<QueueReloadRequest, Reply> part)
     implements CallHandler<QueueReloadRequest, Reply> {
 
+  /// @param reopen begins to reopen the failed partitions of a queue, and waits until a deadline
   static ReloadHandler of(
-      NodeService service, QueueLookup queues, Deadlines deadlines, Routes routes) {
+      QueueLookup queues, Deadlines deadlines, Routes routes, ObjLongConsumer<ServedQueue> reopen) {
     return new ReloadHandler(
         queues,
         routes.onPartitions(
@@ -27,7 +29,7 @@ record ReloadHandler(QueueLookup queues, PartitionCall<QueueReloadRequest, Reply
             (queue, slot, _, context) -> {
               long deadline = deadlines.byDefault(context);
               if (slot.isFailed()) {
-                service.reopen(queue, deadline);
+                reopen.accept(queue, deadline);
               }
               Refusals.value(slot.index(), queue.call(slot, new Reload(), deadline));
               return Refusals.DONE;

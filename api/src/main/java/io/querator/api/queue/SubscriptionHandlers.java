@@ -26,7 +26,6 @@ import io.querator.client.message.SubscriptionsListResponse;
 import io.querator.queue.ControlCommand;
 import io.querator.queue.PartitionStats;
 import io.querator.queue.TransferCommand;
-import io.querator.service.NodeService;
 import io.querator.service.ServedQueue;
 import io.querator.service.catalog.DefinitionResult;
 import io.querator.service.routing.PartitionSlot;
@@ -49,18 +48,18 @@ import org.jspecify.annotations.Nullable;
 final class SubscriptionHandlers {
   private static final Duration CATALOGUE_TIMEOUT = Duration.ofSeconds(10);
 
-  private final NodeService service;
   private final QueueLookup queues;
   private final Deadlines deadlines;
+  private final SubscriptionChanges changes;
   private final PartitionCall<SubscriptionsListRequest, SubscriptionsListResponse> partitions;
   private final PartitionCall<io.querator.client.message.Subscription, Reply> owners;
   private final SecureRandom random = new SecureRandom();
 
   SubscriptionHandlers(
-      NodeService service, QueueLookup queues, Deadlines deadlines, Routes routes) {
-    this.service = service;
+      QueueLookup queues, Deadlines deadlines, Routes routes, SubscriptionChanges changes) {
     this.queues = queues;
     this.deadlines = deadlines;
+    this.changes = changes;
     partitions =
         routes.onPartitions(
             Call.SUBSCRIPTIONS_LIST, SubscriptionsListRequest::getQueueName, this::listIn);
@@ -84,15 +83,14 @@ final class SubscriptionHandlers {
     ServedQueue target = queues.target("to", request.getTo(), context.access(), true);
     Subscription wanted =
         SubscriptionFields.of(
-            request, target.record(), random.nextLong(), service.calendar().instant());
+            request, target.record(), random.nextLong(), deadlines.calendar().instant());
     // Previous release: its nodes do not know this field, and owners do not need it.
     var forOwners = request.toBuilder().clearAcceptReordering().build();
     recordOldEnd(queue, wanted, forOwners, context);
     AtomicReference<Subscription> stored = new AtomicReference<>(wanted);
     AtomicReference<@Nullable Subscription> old = new AtomicReference<>();
     DefinitionResult result =
-        SubscriptionChanges.apply(
-            service,
+        changes.apply(
             queue.name(),
             deadlines.ofDefinition(),
             (record, all) -> {
@@ -111,7 +109,7 @@ final class SubscriptionHandlers {
       applyEverywhere(queue, forOwners, context);
     }
     SubscriptionWarnings warnings =
-        new SubscriptionWarnings(service.queues(), queue, service.calendar().instant());
+        new SubscriptionWarnings(queues.queues(), queue, deadlines.calendar().instant());
     return reply.toBuilder().addAllWarnings(warnings.ofPut(old.get(), changed)).build();
   }
 
@@ -121,7 +119,7 @@ final class SubscriptionHandlers {
     QueueRecord queue = draft.existing(request.getQueueName(), access);
     checkHasTarget(request);
     QueueRecord target = draft.target("to", request.getTo(), access);
-    Subscription wanted = SubscriptionFields.of(request, target, 0, service.calendar().instant());
+    Subscription wanted = SubscriptionFields.of(request, target, 0, deadlines.calendar().instant());
     KeepRule keeping = queue.definition().keeping();
     KeepFields.checkKeeps(queue.name(), keeping);
     Map<String, Subscription> all = new HashMap<>();
@@ -136,7 +134,7 @@ final class SubscriptionHandlers {
             queue.namespace(),
             queue.definition().withKeeping(keeping.with(List.copyOf(all.values()))));
     SubscriptionWarnings warnings =
-        new SubscriptionWarnings(draft::find, after, service.calendar().instant());
+        new SubscriptionWarnings(draft::find, after, deadlines.calendar().instant());
     Subscription changed = requireNonNull(all.get(wanted.name()));
     return compare(queue.name(), old, changed).toBuilder()
         .addAllWarnings(warnings.ofPut(old, changed))
@@ -168,7 +166,7 @@ final class SubscriptionHandlers {
       Subscription wanted,
       io.querator.client.message.Subscription request,
       RequestContext context) {
-    if (SubscriptionChanges.current(service, queue.record()).stream()
+    if (changes.current(queue.record()).stream()
         .anyMatch(old ->
             old.name().equals(wanted.name())
                 && old.until() != null
@@ -187,7 +185,7 @@ final class SubscriptionHandlers {
   /// repeated put can then succeed even while a partition is unavailable.
   private void applyEverywhere(
       ServedQueue queue, io.querator.client.message.Subscription request, RequestContext context) {
-    if (!service.catchUp(CATALOGUE_TIMEOUT)) {
+    if (!queues.catchUp(CATALOGUE_TIMEOUT)) {
       // This node may not know all partitions.
       throw Refusals.storageAway(Outcome.UNKNOWN);
     }
@@ -201,8 +199,7 @@ final class SubscriptionHandlers {
     // If the queue has changed in the meantime, some partitions may have applied another version.
     // Nothing is stored then, and the next put asks the partitions again.
     var _ =
-        SubscriptionChanges.apply(
-            service,
+        changes.apply(
             queue.name(),
             deadlines.ofDefinition(),
             (record, all) -> {
@@ -219,7 +216,7 @@ final class SubscriptionHandlers {
       PartitionSlot slot,
       io.querator.client.message.Subscription request,
       RequestContext context) {
-    if (!service.catchUp(CATALOGUE_TIMEOUT)) {
+    if (!queues.catchUp(CATALOGUE_TIMEOUT)) {
       throw Refusals.notReady("the queue definitions could not be read in time");
     }
     ControlCommand.Configure configure = new ControlCommand.Configure(queue.settings());
@@ -233,7 +230,7 @@ final class SubscriptionHandlers {
       QueueRecord queue,
       boolean acceptsReordering) {
     Subscription old = all.get(wanted.name());
-    new SubscriptionChecks(queue, service.calendar().instant())
+    new SubscriptionChecks(queue, deadlines.calendar().instant())
         .check(old, wanted, acceptsReordering);
     if (old == null && all.size() >= Limits.SUBSCRIPTIONS_MAX) {
       throw Refusals.invalid("subscription is invalid; a queue can have at most 100");
@@ -245,8 +242,7 @@ final class SubscriptionHandlers {
     ServedQueue queue =
         queues.find(request.getQueueName(), context.access(), Permission.QUEUE_LEASE);
     DefinitionResult result =
-        SubscriptionChanges.apply(
-            service,
+        changes.apply(
             queue.name(),
             deadlines.ofDefinition(),
             (record, all) -> {
@@ -267,7 +263,7 @@ final class SubscriptionHandlers {
 
   private SubscriptionsListResponse list(SubscriptionsListRequest request, RequestContext context) {
     ServedQueue queue = queues.find(request.getQueueName(), context.access());
-    List<Subscription> subscriptions = SubscriptionChanges.current(service, queue.record());
+    List<Subscription> subscriptions = changes.current(queue.record());
     if (subscriptions.isEmpty()) {
       return SubscriptionsListResponse.getDefaultInstance();
     }
@@ -290,7 +286,8 @@ final class SubscriptionHandlers {
             slot.index(),
             queue.call(slot, new TransferCommand.Cursors(), deadlines.byDefault(context)));
     PartitionStats stats = slot.stats();
-    long now = Micros.of(service.calendar().instant()) + (stats == null ? 0 : stats.clockOffset());
+    long now =
+        Micros.of(deadlines.calendar().instant()) + (stats == null ? 0 : stats.clockOffset());
     return SubscriptionsListResponse.newBuilder()
         .addAllItems(
             cursors.stream().map(cursor -> SubscriptionFields.ofCursor(cursor, now)).toList())

@@ -5,9 +5,10 @@ import io.querator.client.GoDuration;
 import io.querator.queue.Outcome;
 import io.querator.queue.PendingWork;
 import io.querator.queue.chain.ChainStats;
-import io.querator.service.NodeService;
+import io.querator.service.Queues;
 import io.querator.service.ServedQueue;
 import io.querator.service.routing.PartitionSlot;
+import io.querator.service.stats.ClusterStats;
 import io.querator.service.stats.PartitionReport;
 import io.querator.service.stats.QueueStats;
 import io.querator.storage.catalog.DeadLetterRule;
@@ -21,25 +22,25 @@ import java.util.stream.Collectors;
 
 /// Refuses a change of a queue that would reorder the work that it has now, and warns about one
 /// that loses or stops some. The statistics are collected only for such a change, which blocks.
-record WorkAtRisk(NodeService service) {
+record WorkAtRisk(Queues queues, ClusterStats clusterStats, SubscriptionChanges subscriptions) {
   /// Must be called before the change is stored, which may delete the items in question.
   List<String> ofChange(String name, QueueDefinition before, QueueDefinition after) {
-    ServedQueue queue = service.queues().find(name);
+    ServedQueue queue = queues.find(name);
     List<String> warnings = new ArrayList<>();
     if (queue == null) {
       return warnings;
     }
     Duration keep = after.keeping().keep();
     if (keep.compareTo(before.keeping().keep()) < 0) {
-      ChainStats stats = service.stats().ofOwners(queue).chains();
-      ServedQueue dead = service.queues().find(after.deadQueue());
-      if (stats.kept() > 0 && dead != null && service.stats().ofOwners(dead).waiting() > 0) {
+      ChainStats stats = clusterStats.ofOwners(queue).chains();
+      ServedQueue dead = queues.find(after.deadQueue());
+      if (stats.kept() > 0 && dead != null && clusterStats.ofOwners(dead).waiting() > 0) {
         warnings.add(lostProgress(name, after.deadQueue(), keep));
       }
     }
     if (!before.dropsDead()
         && after.dropsDead()
-        && service.stats().ofOwners(queue).partitions().stream()
+        && clusterStats.ofOwners(queue).partitions().stream()
             .anyMatch(WorkAtRisk::mayHaveDeadItems)) {
       warnings.add(
           "Dead items of '%s' may still be waiting for their transfer to '%s'. With an empty dead_queue, they are deleted."
@@ -51,7 +52,7 @@ record WorkAtRisk(NodeService service) {
     }
     if (queue.partitions().size() > 1
         && isStricter(after.flow().limit(), before.flow().limit())
-        && service.stats().ofOwners(queue).partitions().stream()
+        && clusterStats.ofOwners(queue).partitions().stream()
             .anyMatch(one -> one.stalled() || !one.served())) {
       warnings.add(
           "A partition of '%s' is unavailable, so the new limit stops all deliveries until it is back. Remove the limit to resume them."
@@ -70,10 +71,10 @@ record WorkAtRisk(NodeService service) {
 
   /// Kept items stay in their partitions, while their groups may move to others.
   private void checkAllItemsAreCopied(ServedQueue queue) {
-    if (SubscriptionChanges.current(service, queue.record()).isEmpty()) {
+    if (subscriptions.current(queue.record()).isEmpty()) {
       return;
     }
-    QueueStats stats = service.stats().ofOwners(queue);
+    QueueStats stats = clusterStats.ofOwners(queue);
     Set<Integer> available =
         stats.partitions().stream()
             .filter(one -> one.served() && !one.stalled())
@@ -117,7 +118,7 @@ record WorkAtRisk(NodeService service) {
 
   /// Must be called before the queue is deleted.
   List<String> ofDeletion(ServedQueue queue) {
-    long outgoing = service.stats().ofOwners(queue).chains().outgoing();
+    long outgoing = clusterStats.ofOwners(queue).chains().outgoing();
     return outgoing == 0
         ? List.of()
         : List.of(

@@ -19,7 +19,7 @@ import java.util.stream.Stream;
 /// after it, including the owner, reads that field. Thread-safe.
 ///
 /// Ids whose partition is gone are not leased anywhere, so partition 0 reports them as lost.
-public record PartitionOfIds(QueueLookup queues) {
+public record PartitionOfIds(QueueLookup queues, int partitionsMax) {
   /// For a call whose lists consist of leased items.
   public <Q extends Message, A extends Message> CallHandler<Q, A> ofBatch(
       Address<Q> address, Function<Q, List<String>> ids, CallHandler<Q, A> handler) {
@@ -42,8 +42,7 @@ public record PartitionOfIds(QueueLookup queues) {
       Address<Q> address, Q request, List<String> ids, RequestContext context) {
     Set<PartitionKey> keys = IdTexts.partitions(ids);
     int named = address.partition().applyAsInt(request);
-    boolean isMalformed =
-        keys.isEmpty() || named < 0 || named >= queues.service().definitions().partitionsMax();
+    boolean isMalformed = keys.isEmpty() || named < 0 || named >= partitionsMax;
     if (isMalformed || context.caller().forwarded() != null) {
       return request; // The handler refuses a malformed request.
     }

@@ -9,10 +9,13 @@ import io.querator.client.message.QueueProduceRequest;
 import io.querator.client.message.Reply;
 import io.querator.cluster.Member;
 import io.querator.cluster.NodeId;
-import io.querator.service.NodeService;
+import io.querator.cluster.member.ClusterMember;
+import io.querator.service.Queues;
 import io.querator.service.ServedQueue;
 import io.querator.service.routing.NextKey;
+import io.querator.service.routing.PartitionRouter;
 import io.querator.service.routing.PartitionSlot;
+import java.time.InstantSource;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.UUID;
@@ -23,7 +26,8 @@ import org.jspecify.annotations.Nullable;
 ///
 /// An API key may lack the permission to see node names and addresses, so a node is identified by
 /// the last 16 digits of its random incarnation. Refusals have no placement.
-public record Placements(NodeService service) {
+public record Placements(
+    Queues queues, ClusterMember member, PartitionRouter router, InstantSource calendar) {
   /// A request with this many items or bytes gains little from sharing a commit.
   private static final int LARGE_ITEMS = 100;
 
@@ -60,9 +64,7 @@ public record Placements(NodeService service) {
       CallHandler<QueueProduceRequest, Reply> handler) {
     return (request, context) -> {
       ServedQueue queue =
-          request.getIdempotencyKey().isEmpty()
-              ? null
-              : service.queues().find(request.getQueueName());
+          request.getIdempotencyKey().isEmpty() ? null : queues.find(request.getQueueName());
       if (queue == null) {
         return handler.handle(request, context);
       }
@@ -75,7 +77,7 @@ public record Placements(NodeService service) {
   }
 
   private void offerKey(ServedQueue queue, boolean sharing, RequestContext context) {
-    List<Member> members = service.member().view().members();
+    List<Member> members = member.view().members();
     boolean alone = members.size() < 2;
     if (alone && queue.partitions().size() == 1) {
       return;
@@ -84,7 +86,7 @@ public record Placements(NodeService service) {
         queue.partitions().stream().filter(PartitionSlot::isActive).toList();
     NextKey next =
         sharing
-            ? NextKey.favoured(active, service.calendar().instant(), UUID::randomUUID)
+            ? NextKey.favoured(active, calendar.instant(), UUID::randomUUID)
             : NextKey.any(active, UUID::randomUUID);
     String owner = alone ? "" : owner(members, next.slot());
     context.offerNextKey((next.key() + " " + next.slot().index() + " " + owner).strip());
@@ -101,25 +103,23 @@ public record Placements(NodeService service) {
   }
 
   private @Nullable PartitionSlot slot(String queueName, int partition) {
-    ServedQueue queue = service.queues().find(queueName);
+    ServedQueue queue = queues.find(queueName);
     return queue == null ? null : queue.partition(partition);
   }
 
   private void report(@Nullable PartitionSlot slot, RequestContext context) {
-    List<Member> members = service.member().view().members();
+    List<Member> members = member.view().members();
     if (members.size() < 2 || context.caller().forwarded() != null) {
       return;
     }
-    String here = id(members, service.member().node());
+    String here = id(members, member.node());
     String owner = slot == null ? "" : owner(members, slot);
     context.reportPlacement(new Placement(here, owner));
   }
 
   private String owner(List<Member> members, PartitionSlot slot) {
     List<NodeId> owners =
-        slot.isServedHere()
-            ? List.of(service.member().node())
-            : service.router().ownersOf(List.of(slot));
+        slot.isServedHere() ? List.of(member.node()) : router.ownersOf(List.of(slot));
     return owners.isEmpty() ? "" : id(members, owners.getFirst());
   }
 

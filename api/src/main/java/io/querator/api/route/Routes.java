@@ -13,8 +13,8 @@ import io.querator.api.route.Forwarding.Forward;
 import io.querator.client.Call;
 import io.querator.cluster.NodeId;
 import io.querator.queue.Outcome;
-import io.querator.service.NodeService;
 import io.querator.service.ServedQueue;
+import io.querator.service.lease.ForwardedLeases;
 import io.querator.service.routing.PartitionRouter;
 import io.querator.service.routing.PartitionSlot;
 import java.time.Duration;
@@ -34,12 +34,19 @@ public final class Routes {
   private final QueueLookup queues;
   private final Deadlines deadlines;
   private final PartitionRouter router;
+  private final ForwardedLeases leases;
   private final Forwarding forwarding;
 
-  public Routes(NodeService service, Forwarding forwarding) {
-    queues = new QueueLookup(service);
-    deadlines = new Deadlines(service.clock());
-    router = service.router();
+  public Routes(
+      QueueLookup queues,
+      Deadlines deadlines,
+      PartitionRouter router,
+      ForwardedLeases leases,
+      Forwarding forwarding) {
+    this.queues = queues;
+    this.deadlines = deadlines;
+    this.router = router;
+    this.leases = leases;
     this.forwarding = forwarding;
   }
 
@@ -168,7 +175,7 @@ public final class Routes {
   }
 
   public ForwardedNext forwardedNext() {
-    return new ForwardedNext(queues.service().forwardedLeases(), forwarding, deadlines.clock());
+    return new ForwardedNext(leases, forwarding, deadlines.clock());
   }
 
   Forwarding forwarding() {

@@ -31,6 +31,7 @@ import io.querator.service.AdmissionRules;
 import io.querator.service.AdmissionRules.Source;
 import io.querator.service.ServedQueue;
 import io.querator.service.routing.PartitionSlot;
+import io.querator.service.transfer.QueueRuns;
 import io.querator.storage.Micros;
 import io.querator.storage.catalog.QueueRecord;
 import io.querator.storage.state.ScheduleDefinition;
@@ -48,7 +49,8 @@ public record ScheduleHandlers(
     Deadlines deadlines,
     Routes routes,
     Quotas quotas,
-    AdmissionRules admission) {
+    AdmissionRules admission,
+    QueueRuns runs) {
   /// The partition that stores the schedules. Partition 0 is never drained.
   public static final int PARTITION = 0;
 
@@ -216,7 +218,7 @@ public record ScheduleHandlers(
 
   private SchedulesRunResponse runHere(OwnerCall owner, String name) {
     CronRun run = owner.ask(new CronRequest.RunNow(name)).orElseThrow(() -> noSuchSchedule(name));
-    CronRun.Ended ended = queues.service().runs().await(run).orElseThrow(Refusals::perhapsDone);
+    CronRun.Ended ended = runs.await(run).orElseThrow(Refusals::perhapsDone);
     return SchedulesRunResponse.newBuilder()
         .setId(ended.id().toString())
         .setSkipped(ended.skipped())

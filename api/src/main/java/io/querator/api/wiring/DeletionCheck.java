@@ -3,11 +3,11 @@ package io.querator.api.wiring;
 import com.google.protobuf.Message;
 import io.querator.api.CallFilter;
 import io.querator.api.CallHandler;
+import io.querator.api.QueueLookup;
 import io.querator.api.ReplyException;
 import io.querator.client.Call;
 import io.querator.client.Outcome;
 import io.querator.client.RefusalCode;
-import io.querator.service.NodeService;
 import java.time.Duration;
 import java.util.stream.Stream;
 
@@ -17,7 +17,7 @@ import java.util.stream.Stream;
 /// knows of that before the other nodes do. A call that meets such a partition can be repeated.
 ///
 /// @param outer the filter that is applied around this one
-record DeletionCheck(NodeService service, CallFilter outer) implements CallFilter {
+record DeletionCheck(QueueLookup queues, CallFilter outer) implements CallFilter {
   private static final Duration CATALOGUE = Duration.ofSeconds(2);
 
   @Override
@@ -45,8 +45,8 @@ record DeletionCheck(NodeService service, CallFilter outer) implements CallFilte
 
   private boolean mayExist(String queue) {
     return queue.isEmpty()
-        || (service.queues().find(queue) != null
-            && (!service.catchUp(CATALOGUE) || service.queues().find(queue) != null));
+        || (queues.queues().find(queue) != null
+            && (!queues.catchUp(CATALOGUE) || queues.queues().find(queue) != null));
   }
 
   private static ReplyException partitionDropped(ReplyException cause) {

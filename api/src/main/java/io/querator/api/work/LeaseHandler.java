@@ -23,6 +23,7 @@ import io.querator.queue.waiting.Waiter;
 import io.querator.service.ServedQueue;
 import io.querator.service.lease.LeaseResult;
 import io.querator.service.lease.LeaseWait;
+import io.querator.service.stats.ClusterStats;
 import io.querator.storage.Micros;
 import java.time.Duration;
 import java.util.Collections;
@@ -31,7 +32,11 @@ import java.util.Set;
 
 /// Handles `queue.lease`.
 public record LeaseHandler(
-    QueueLookup queues, Deadlines deadlines, LeaseMessages messages, LeaseWatch watch)
+    QueueLookup queues,
+    Deadlines deadlines,
+    LeaseMessages messages,
+    LeaseWatch watch,
+    ClusterStats clusterStats)
     implements CallHandler<QueueLeaseRequest, QueueLeaseResponse> {
   /// The client id is limited because it is stored with every lease.
   public static final int CLIENT_ID_BYTES_MAX = 2_000;
@@ -63,7 +68,7 @@ public record LeaseHandler(
         throw explain(queue, e, deadline);
       }
     }
-    ShortPoll poll = new ShortPoll(() -> queues.service().stats().supply(queue));
+    ShortPoll poll = new ShortPoll(() -> clusterStats.supply(queue));
     try {
       return lease(queue, waiter, poll.until(deadline), context);
     } catch (ReplyException e) {
@@ -78,7 +83,7 @@ public record LeaseHandler(
     if (!refusal.why().equals(Optional.of(RefusalCode.NO_ITEMS))) {
       return refusal;
     }
-    Set<Integer> failing = queues.service().stats().failing(queue, deadline);
+    Set<Integer> failing = clusterStats.failing(queue, deadline);
     return failing.isEmpty()
         ? refusal
         : Refusals.notExecuted(Collections.min(failing), Reason.FAILING);

@@ -27,6 +27,7 @@ import io.querator.service.ServedQueue;
 import io.querator.service.lease.LeaseWait;
 import io.querator.service.lease.NextResult;
 import io.querator.service.routing.PartitionSlot;
+import io.querator.service.stats.ClusterStats;
 import io.querator.storage.Micros;
 import java.time.Duration;
 import java.util.List;
@@ -57,11 +58,12 @@ final class NextHandler implements CallHandler<QueueNextRequest, QueueLeaseRespo
 
   private final QueueLookup queues;
   private final Deadlines deadlines;
+  private final Routes routes;
   private final RefusedIds refusedIds;
   private final RetryItems retries;
   private final LeaseHandler leases;
   private final FollowUps followUps;
-  private final Routes routes;
+  private final ClusterStats clusterStats;
   private final ForwardedNext forwarded;
 
   NextHandler(
@@ -71,14 +73,16 @@ final class NextHandler implements CallHandler<QueueNextRequest, QueueLeaseRespo
       RefusedIds refusedIds,
       RetryItems retries,
       LeaseHandler leases,
-      FollowUps followUps) {
-    this.followUps = followUps;
+      FollowUps followUps,
+      ClusterStats clusterStats) {
     this.queues = queues;
     this.deadlines = deadlines;
+    this.routes = routes;
     this.refusedIds = refusedIds;
     this.retries = retries;
     this.leases = leases;
-    this.routes = routes;
+    this.followUps = followUps;
+    this.clusterStats = clusterStats;
     forwarded = routes.forwardedNext();
   }
 
@@ -176,8 +180,7 @@ final class NextHandler implements CallHandler<QueueNextRequest, QueueLeaseRespo
       return LeaseWait.until(until);
     }
     long deadline = Micros.of(deadlines.clock().instant().plus(SLOW_DELIVERY_MAX));
-    return new LeaseWait(
-        until, deadline, () -> queues.service().stats().supply(queue).deliverable());
+    return new LeaseWait(until, deadline, () -> clusterStats.supply(queue).deliverable());
   }
 
   /// The completion would win, and so delete an item that has failed.

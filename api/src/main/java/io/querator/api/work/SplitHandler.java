@@ -21,10 +21,9 @@ import io.querator.queue.ItemId;
 import io.querator.queue.LeaseCommand;
 import io.querator.queue.chain.FollowUp;
 import io.querator.queue.chain.SplitRequest;
-import io.querator.service.NodeService;
 import io.querator.service.ServedQueue;
 import io.querator.service.join.JoinAddress;
-import io.querator.service.join.JoinDiagnosis;
+import io.querator.service.join.JoinWatch;
 import io.querator.service.join.SeenPart;
 import io.querator.service.routing.PartitionSlot;
 import io.querator.storage.Micros;
@@ -38,11 +37,12 @@ import java.util.Set;
 /// Handles `queue.split`.
 
 record SplitHandler(
-    NodeService service,
     QueueLookup queues,
     Deadlines deadlines,
     RefusedIds refusedIds,
-    FollowUps followUps)
+    FollowUps followUps,
+    CheckpointUse checkpointUse,
+    JoinWatch joins)
     implements CallHandler<QueueSplitRequest, Reply> {
   private static final Duration TIMEOUT_MIN = Duration.ofSeconds(1);
   private static final Duration WAIT_MIN = Duration.ofMillis(1);
@@ -65,7 +65,7 @@ record SplitHandler(
     }
     CheckpointFields.check(request);
     if (CheckpointFields.isWait(request) || !request.getGather().isEmpty()) {
-      new CheckpointUse(service).check(queue, slot, request.getId(), deadline);
+      checkpointUse.check(queue, slot, request.getId(), deadline);
     }
     var ids = new RefusedIds.Request(queue, slot, "split", deadline);
     ItemId id = refusedIds.parse(ids, List.of(request.getId())).getFirst();
@@ -118,7 +118,8 @@ record SplitHandler(
     }
     long now = Micros.of(deadlines.clock().instant());
     long deadline = now + Math.min((call.deadline() - now) / 2, Micros.of(ANCESTORS_TIMEOUT));
-    if (new JoinDiagnosis(service, queues.memory(call.queue(), context), deadline)
+    if (joins
+        .diagnosis(queues.memory(call.queue(), context), deadline)
         .waitingFrom(JoinAddress.above(item.chain()))
         .anyMatch(ancestor -> groups.contains(ancestor.order()))) {
       throw Refusals.invalid(

@@ -9,6 +9,8 @@ import io.querator.api.RequestContext;
 import io.querator.api.field.Deadlines;
 import io.querator.api.field.RefusedIds;
 import io.querator.api.field.RequestTimeout;
+import io.querator.api.job.CheckpointUse;
+import io.querator.api.job.JobRoutes;
 import io.querator.api.quota.Quotas;
 import io.querator.api.route.Address;
 import io.querator.api.route.PartitionOfIds;
@@ -63,10 +65,11 @@ public final class WorkCalls {
   public static void register(
       CallHandlers.Builder calls,
       NodeService service,
+      QueueLookup queues,
       Routes routes,
+      JobRoutes jobs,
       AccessData access,
       Quotas quotas) {
-    QueueLookup queues = new QueueLookup(service);
     Deadlines deadlines = new Deadlines(service.clock());
     InstantSource calendar = service.calendar();
     RefusedIds refusedIds = new RefusedIds(service.items());
@@ -76,13 +79,19 @@ public final class WorkCalls {
         new ProduceHandler(queues, deadlines, routes, quotas, service.admission());
     LeaseHandler lease =
         new LeaseHandler(
-            queues, deadlines, messages, new LeaseWatch(access, quotas, service.clock()));
+            queues,
+            deadlines,
+            messages,
+            new LeaseWatch(access, quotas, service.clock()),
+            service.stats());
     FollowUps followUps = new FollowUps(queues, service.admission(), calendar);
     NextHandler next =
-        new NextHandler(queues, deadlines, routes, refusedIds, retryItems, lease, followUps);
+        new NextHandler(
+            queues, deadlines, routes, refusedIds, retryItems, lease, followUps, service.stats());
 
-    Placements placements = new Placements(service);
-    PartitionOfIds byIds = new PartitionOfIds(queues);
+    Placements placements =
+        new Placements(service.queues(), service.member(), service.router(), calendar);
+    PartitionOfIds byIds = new PartitionOfIds(queues, service.definitions().partitionsMax());
     OwnerCalls onOwner = new OwnerCalls(calls, routes, placements, byIds);
     calls
         .on(Call.QUEUE_PRODUCE, placements.ofProduce(produce), produce.part())
@@ -98,7 +107,14 @@ public final class WorkCalls {
         (request, context) ->
             followUps.authorizeDone(request.getQueueName(), request.getDoneList(), context),
         new CompleteHandler(queues, deadlines, refusedIds, followUps));
-    SplitHandler split = new SplitHandler(service, queues, deadlines, refusedIds, followUps);
+    SplitHandler split =
+        new SplitHandler(
+            queues,
+            deadlines,
+            refusedIds,
+            followUps,
+            new CheckpointUse(jobs, service.items()),
+            service.joins());
     calls.on(
         Call.QUEUE_SPLIT,
         byIds.ofItem(

@@ -4,8 +4,9 @@ import io.querator.cluster.NodeId;
 import io.querator.cluster.link.ControlPlane;
 import io.querator.cluster.member.ClusterMember;
 import io.querator.service.HangDetector;
-import io.querator.service.NodeService;
+import io.querator.service.Queues;
 import io.querator.service.routing.PartitionSlot;
+import io.querator.service.stats.ClusterFindings;
 import io.querator.service.stats.Finding;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -63,11 +64,12 @@ public final class SelfCheck implements AutoCloseable {
   }
 
   private final ClusterChecks checks;
-  private final NodeService service;
   private final ClusterMember member;
-  private final NodeId node;
+  private final Queues queues;
   private final HangDetector serviceThread;
+  private final ClusterFindings clusterFindings;
   private final Path data;
+  private final NodeId node;
   private final Duration isolatedAfter;
   private final CountDownLatch closed = new CountDownLatch(1);
   private volatile Result result = new Result(List.of(), List.of(), Set.of());
@@ -76,13 +78,21 @@ public final class SelfCheck implements AutoCloseable {
 
   /// @param data the node's folder
   /// @param lease the heartbeat timeout
-  public SelfCheck(ClusterChecks checks, NodeService service, Path data, Duration lease) {
+  public SelfCheck(
+      ClusterChecks checks,
+      ClusterMember member,
+      Queues queues,
+      HangDetector serviceThread,
+      ClusterFindings clusterFindings,
+      Path data,
+      Duration lease) {
     this.checks = checks;
-    this.service = service;
+    this.member = member;
+    this.queues = queues;
+    this.serviceThread = serviceThread;
+    this.clusterFindings = clusterFindings;
     this.data = data.toAbsolutePath();
-    member = service.member();
     node = member.node();
-    serviceThread = service.hangDetector();
     isolatedAfter = lease.plus(ELECTION);
   }
 
@@ -90,7 +100,7 @@ public final class SelfCheck implements AutoCloseable {
   public void start() {
     checks.canTakeOverIf(
         () -> result.failures().isEmpty() && !member.view().draining().contains(node));
-    service.nodeFailsCheckIf(
+    clusterFindings.nodeFailsCheckIf(
         one -> one.equals(node) ? result.withdrawn() : checks.reportsFailure(one));
     ControlPlane.start("self-check", () -> repeat(this::check));
     ControlPlane.start(
@@ -186,7 +196,7 @@ public final class SelfCheck implements AutoCloseable {
       return Optional.empty();
     }
     List<PartitionSlot> slots =
-        service.queues().all().stream().flatMap(queue -> queue.partitions().stream()).toList();
+        queues.all().stream().flatMap(queue -> queue.partitions().stream()).toList();
     return slots.isEmpty() || slots.stream().anyMatch(PartitionSlot::isServedHere)
         ? Optional.empty()
         : Optional.of(

@@ -4,7 +4,7 @@ import io.querator.api.Caller;
 import io.querator.client.Permission;
 import io.querator.queue.budget.Account;
 import io.querator.queue.budget.MemoryPool;
-import io.querator.service.NodeService;
+import io.querator.service.Queues;
 import io.querator.service.ServedQueue;
 import java.time.Duration;
 import java.util.concurrent.Semaphore;
@@ -25,7 +25,9 @@ public final class ServerMemory {
   private final MemoryPool pool;
   private final long bodyBytesMax;
   private final Semaphore unreservedResponses = new Semaphore(UNRESERVED_RESPONSES_MAX);
-  private volatile @Nullable NodeService service;
+  private volatile @Nullable Served served;
+
+  private record Served(Queues queues, MemoryPool deliveries) {}
 
   /// @param bodyBytesMax the largest body. The pool holds half as much with all copies, and a
   ///   larger body runs alone
@@ -47,14 +49,16 @@ public final class ServerMemory {
     return pool.usedBytes() / COPIES;
   }
 
-  /// Divides the memory between the queues of `serving` from now on.
-  public void shareAmong(NodeService serving) {
-    service = serving;
+  /// Divides the memory between `queues` from now on.
+  ///
+  /// @param deliveries the memory for the items that responses carry
+  public void shareAmong(Queues queues, MemoryPool deliveries) {
+    served = new Served(queues, deliveries);
   }
 
   /// A caller cannot use up the share of a queue that it has no access to.
   Account account(String queueName, Caller caller) {
-    NodeService serving = service;
+    Served serving = served;
     ServedQueue queue = serving == null ? null : serving.queues().find(queueName);
     if (queue == null) {
       return UNKNOWN;
@@ -75,8 +79,8 @@ public final class ServerMemory {
 
   /// Whether other calls are waiting for memory that a response may hold.
   boolean isContended() {
-    NodeService serving = service;
-    return isContended(pool) || (serving != null && isContended(serving.pools().deliveries()));
+    Served serving = served;
+    return isContended(pool) || (serving != null && isContended(serving.deliveries()));
   }
 
   private static boolean isContended(MemoryPool pool) {

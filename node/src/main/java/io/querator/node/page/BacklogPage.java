@@ -13,13 +13,14 @@ import io.querator.node.http.Authenticator;
 import io.querator.node.http.Page;
 import io.querator.node.http.RequestHeaders;
 import io.querator.queue.Outcome.Reason;
-import io.querator.service.NodeService;
 import io.querator.service.ServedQueue;
 import io.querator.service.routing.PartitionSlot;
+import io.querator.service.stats.ClusterStats;
 import io.querator.service.stats.PartitionReport;
 import io.querator.service.stats.QueueStats;
 import io.querator.storage.Micros;
 import io.querator.storage.url.PercentEncoding;
+import java.time.InstantSource;
 import java.util.List;
 import java.util.Set;
 import java.util.function.Supplier;
@@ -28,24 +29,27 @@ import org.jspecify.annotations.Nullable;
 
 /// `GET /v1/backlog/<queue name>`: a queue's backlog, for autoscalers.
 ///
-/// @param service null while the node starts
-public record BacklogPage(Supplier<@Nullable NodeService> service, Authenticator authenticator)
-    implements Page {
+/// @param source null while the node starts
+public record BacklogPage(
+    Supplier<BacklogPage.@Nullable Source> source, Authenticator authenticator) implements Page {
   /// The path prefix, which is followed by the queue name.
   public static final String PATH = "/v1/backlog/";
 
   private static final ObjectMapper JSON = new ObjectMapper();
   private static final int OK = 200;
 
+  /// Where the page gets its data.
+  public record Source(QueueLookup queues, ClusterStats stats, InstantSource calendar) {}
+
   @Override
   public Content content(RequestHeaders request) {
-    NodeService serving = service.get();
+    Source serving = source.get();
     if (serving == null) {
       throw Refusals.starting();
     }
     String name = decoded(request.path().substring(PATH.length()));
     CallAccess access = authenticator.accessToPage(request, Permission.QUEUE_BACKLOG);
-    ServedQueue queue = new QueueLookup(serving).find(name, access);
+    ServedQueue queue = serving.queues().find(name, access);
     QueueStats stats = serving.stats().of(queue);
     List<Integer> incomplete = incomplete(queue, stats);
     if (stats.partitions().stream().noneMatch(PartitionReport::served)) {

@@ -14,9 +14,10 @@ import io.querator.cluster.member.ClusterMember;
 import io.querator.cluster.member.FailoverTimes;
 import io.querator.node.health.HealthAnswer;
 import io.querator.node.http.Page;
-import io.querator.service.NodeService;
 import io.querator.service.Queues;
 import io.querator.service.ServedQueue;
+import io.querator.service.catalog.MissingPartitions;
+import io.querator.service.stats.ClusterFindings;
 import io.querator.service.stats.Finding;
 import io.querator.service.stats.NodeLoads;
 import io.querator.service.stats.SeedStatus;
@@ -44,8 +45,12 @@ public final class ClusterPage {
   }
 
   /// @param health this node's health report
-  public static Page.Content of(NodeService service, HealthAnswer health) {
-    ClusterMember member = service.member();
+  public static Page.Content of(
+      ClusterMember member,
+      Queues queues,
+      ClusterFindings cluster,
+      MissingPartitions missing,
+      HealthAnswer health) {
     OwnershipView view = member.view();
     ObjectNode page =
         JSON.objectNode()
@@ -56,22 +61,20 @@ public final class ClusterPage {
             .put(
                 "feature_level",
                 view.members().stream().mapToInt(Member::featureLevel).min().orElse(0));
-    SeedStatus seeds = service.seeds();
+    SeedStatus seeds = cluster.seeds();
     seeds.seeds().stream().map(NodeId::value).forEach(page.putArray("seeds")::add);
     seeds.missing().stream().map(NodeId::value).forEach(page.putArray("missing_seeds")::add);
     page.put("seed_failures_tolerated", seeds.failuresTolerated());
     ObjectNode problems = page.putObject("missing_partitions");
-    service.missing().problems().forEach(problems::put);
+    missing.problems().forEach(problems::put);
     page.putPOJO("health", health);
     ArrayNode findings = page.putArray("findings");
-    service
-        .clusterFindings()
-        .forEach(one -> findings.add(finding(one.node().value(), one.finding())));
+    cluster.all().forEach(one -> findings.add(finding(one.node().value(), one.finding())));
     ArrayNode nodes = page.putArray("nodes");
-    NodeLoads loads = service.loads();
+    NodeLoads loads = cluster.loads();
     long now = member.now();
     for (Member one : view.members()) {
-      ObjectNode node = node(one, member, view).put("reachable", !service.isUnreachable(one.id()));
+      ObjectNode node = node(one, member, view).put("reachable", !cluster.isUnreachable(one.id()));
       view.exclusion(one, now).ifPresent(failures -> node.set("excluded", excluded(failures, now)));
       NodeLoad load = loads.byNode().get(one.id());
       nodes.add(load == null ? node : node.set("load", load(load, loads)));
@@ -79,7 +82,7 @@ public final class ClusterPage {
     ArrayNode failovers = page.putArray("failovers");
     view.failovers().reversed().forEach(one -> failovers.add(failover(one, member.timing(one))));
     ArrayNode partitions = page.putArray("partitions");
-    Map<PartitionKey, ObjectNode> named = named(service.queues());
+    Map<PartitionKey, ObjectNode> named = named(queues);
     view.partitions().forEach(one -> partitions.add(partition(one, now, named)));
     return Page.Content.json(OK, TYPE, page);
   }

@@ -7,28 +7,39 @@ import io.querator.api.quota.Quotas;
 import io.querator.cluster.NodeId;
 import io.querator.cluster.link.PeerException;
 import io.querator.cluster.link.PeerException.Kind;
+import io.querator.cluster.member.ClusterMember;
 import io.querator.node.peer.message.Wire;
 import io.querator.queue.AddCommand;
 import io.querator.queue.Outcome;
 import io.querator.queue.Outcome.NotExecuted;
 import io.querator.queue.Outcome.Reason;
 import io.querator.queue.PartitionStats;
+import io.querator.queue.budget.MemoryPool;
 import io.querator.queue.budget.Reservation;
 import io.querator.queue.flow.FlowStats;
 import io.querator.queue.inspect.LeaseHolder;
+import io.querator.queue.time.NodeClock;
 import io.querator.queue.waiting.LeaseAnswer;
 import io.querator.queue.waiting.Waiter;
 import io.querator.service.NodeService;
+import io.querator.service.Queues;
 import io.querator.service.ServedQueue;
+import io.querator.service.catalog.CatalogueFollower;
 import io.querator.service.catalog.QueueSeals;
+import io.querator.service.job.JobLocator;
+import io.querator.service.join.JoinWatch;
 import io.querator.service.join.PartSearch;
+import io.querator.service.lease.ForwardedLeases;
 import io.querator.service.lease.LeasePeers.Answer;
 import io.querator.service.lease.LeasePeers.Hinted;
 import io.querator.service.lease.LeaseTicket;
+import io.querator.service.lease.RemoteWaiters;
 import io.querator.service.routing.PartitionSlot;
-import io.querator.service.stats.NodeReport;
+import io.querator.service.stats.ClusterFindings;
+import io.querator.service.stats.ClusterStats;
 import io.querator.service.stats.QueueActivity;
 import io.querator.service.stats.QueueStats;
+import io.querator.service.stats.StorageTroubles;
 import io.querator.storage.Micros;
 import io.querator.storage.PartitionKey;
 import io.querator.storage.item.Subqueue;
@@ -54,7 +65,19 @@ public final class QueueServer {
   private static final Duration ANNOUNCE_TIMEOUT = Duration.ofSeconds(8);
   private static final Wire.Done DONE = Wire.Done.getDefaultInstance();
 
-  private final NodeService service;
+  private final Queues queues;
+  private final NodeClock clock;
+  private final ClusterMember member;
+  private final CatalogueFollower follower;
+  private final QueueSeals queueSeals;
+  private final RemoteWaiters waiters;
+  private final ForwardedLeases forwardedLeases;
+  private final JobLocator jobs;
+  private final JoinWatch joins;
+  private final ClusterStats stats;
+  private final StorageTroubles troubles;
+  private final ClusterFindings clusterFindings;
+  private final MemoryPool deliveries;
   private final QueuePeers peers;
   private final Map<String, Answering> answerings = new HashMap<>();
 
@@ -71,7 +94,19 @@ public final class QueueServer {
 
   /// @param access receives the changes of access data that other nodes announce
   public QueueServer(NodeService service, QueuePeers peers, AccessData access, Quotas quotas) {
-    this.service = service;
+    queues = service.queues();
+    clock = service.clock();
+    member = service.member();
+    follower = service.follower();
+    queueSeals = service.queueSeals();
+    waiters = service.waiters();
+    forwardedLeases = service.forwardedLeases();
+    jobs = service.jobs();
+    joins = service.joins();
+    stats = service.stats();
+    troubles = service.troubles();
+    clusterFindings = service.clusterFindings();
+    deliveries = service.pools().deliveries();
     this.peers = peers;
     on(QueueSubject.ANNOUNCE, (_, message) -> announced(message));
     on(QueueSubject.LEASE, this::lease);
@@ -130,23 +165,19 @@ public final class QueueServer {
   /// its partitions are served. After a restart, they belong to the previous process until a leader
   /// reassigns them.
   private Wire.FindingsAnswer findings() {
-    if (!service.member().isAdmitted()) {
+    if (!member.isAdmitted()) {
       throw new PeerException(Kind.NOT_EXECUTED, "the node has not joined the cluster", null);
     }
-    return FindingCodec.message(
-        new NodeReport(
-            service.findings().current(),
-            service.load().orElse(null),
-            NodeReport.Seed.of(service.member())));
+    return FindingCodec.message(clusterFindings.ownReport());
   }
 
   private Wire.Confirmation announced(Wire.Announcement message) {
-    boolean applied = service.hear(message.getQueue(), ANNOUNCE_TIMEOUT).join();
+    boolean applied = follower.hear(message.getQueue(), ANNOUNCE_TIMEOUT).join();
     return Wire.Confirmation.newBuilder().setNotApplied(!applied).build();
   }
 
   private @Nullable ServedQueue queue(Wire.Partition partition) {
-    return service.queues().find(partition.getQueue());
+    return queues.find(partition.getQueue());
   }
 
   /// Returns the partition, or null if this node does not serve it.
@@ -172,13 +203,13 @@ public final class QueueServer {
             : queue.leaseHere(waiter, slot, asker.deadline());
     if (queue != null && message.getNumber() != 0) {
       LeaseTicket ticket = new LeaseTicket(message.getNumber(), message.getAnsweredList());
-      answer = service.forwardedLeases().grant(asker.node(), ticket, queue, answer);
+      answer = forwardedLeases.grant(asker.node(), ticket, queue, answer);
     }
     return QueueCodec.message(answer, arrivedAt);
   }
 
   private Wire.Done withdraw(Asker asker, Wire.Withdrawal message) {
-    service.forwardedLeases().withdrawn(asker.node(), message.getNumber());
+    forwardedLeases.withdrawn(asker.node(), message.getNumber());
     return DONE;
   }
 
@@ -194,7 +225,7 @@ public final class QueueServer {
 
   private Wire.WaitAnswer register(Asker asker, Wire.Wait message) {
     return QueueCodec.message(
-        service.register(
+        waiters.register(
             asker.node(),
             message.getQueue(),
             message.getClient(),
@@ -204,20 +235,20 @@ public final class QueueServer {
   }
 
   private Wire.Done unregister(Asker asker, Wire.WaitNoMore message) {
-    service.unregister(asker.node(), message.getQueue(), message.getClient(), message.getToken());
+    waiters.unregister(asker.node(), message.getQueue(), message.getClient(), message.getToken());
     return DONE;
   }
 
   private Wire.WaitAnswer yields(Wire.Yield message) {
-    boolean yields = service.yields(message.getQueue(), message.getClient(), message.getAge());
+    boolean yields = waiters.yields(message.getQueue(), message.getClient(), message.getAge());
     return QueueCodec.message(yields ? Answer.YES : Answer.NO);
   }
 
   private Wire.InterestAnswer interest(Asker asker, Wire.Interest message) {
     Wire.InterestAnswer.Builder ready = Wire.InterestAnswer.newBuilder();
     for (Wire.Waiting waiting : message.getQueuesList()) {
-      service.nodeWaits(asker.node(), waiting.getQueue(), waiting.getCalls());
-      ServedQueue queue = service.queues().find(waiting.getQueue());
+      waiters.nodeWaits(asker.node(), waiting.getQueue(), waiting.getCalls());
+      ServedQueue queue = queues.find(waiting.getQueue());
       if (queue != null) {
         boolean hasWorkers = peers.interests().hasWorkers(queue.name());
         queue.partitions().forEach(slot -> addReady(ready, queue, slot, hasWorkers));
@@ -282,7 +313,7 @@ public final class QueueServer {
     return JobCodec.message(
         queue == null || slot == null
             ? new NotExecuted<>(Reason.MOVED)
-            : service.jobs().in(queue, slot, deadline).answer(JobCodec.query(message)));
+            : jobs.in(queue, slot, deadline).answer(JobCodec.query(message)));
   }
 
   private Wire.IsEmptyAnswer isEmpty(Wire.IsEmpty message) {
@@ -293,7 +324,7 @@ public final class QueueServer {
   }
 
   private Wire.SealedPartitions seal(Wire.SealQueue message) {
-    QueueSeals.Answer answer = service.queueSeals().seal(message.getQueue(), message.getVersion());
+    QueueSeals.Answer answer = queueSeals.seal(message.getQueue(), message.getVersion());
     return Wire.SealedPartitions.newBuilder()
         .addAllLocations(answer.sealed().stream().map(PartitionKey::bits).toList())
         .setFoundItems(answer.foundItems())
@@ -302,27 +333,27 @@ public final class QueueServer {
 
   private Wire.StatsAnswer stats(Wire.StatsRequest message) {
     Wire.StatsAnswer.Builder answer = Wire.StatsAnswer.newBuilder();
-    long now = Micros.of(service.calendar().instant());
+    long now = Micros.of(clock.calendar().instant());
     known(message.getQueue()).forEach(one -> answer.addQueues(StatsCodec.message(one, now)));
-    service.troubles().forEach(one -> answer.addTroubles(ActivityCodec.message(one)));
+    troubles.all().forEach(one -> answer.addTroubles(ActivityCodec.message(one)));
     return answer.build();
   }
 
   /// @param queue a queue name, or empty for all queues
   private List<QueueStats> known(String queue) {
     if (queue.isEmpty()) {
-      return service.stats().here(service.queues().all());
+      return stats.here(queues.all());
     }
-    ServedQueue asked = service.queues().find(queue);
-    return asked == null ? List.of() : List.of(service.stats().here(asked));
+    ServedQueue asked = queues.find(queue);
+    return asked == null ? List.of() : List.of(stats.here(asked));
   }
 
   private Wire.HoldersAnswer holders(Asker asker, Wire.HoldersRequest message) {
     Wire.HoldersAnswer.Builder answer = Wire.HoldersAnswer.newBuilder();
-    ServedQueue queue = service.queues().find(message.getQueue());
+    ServedQueue queue = queues.find(message.getQueue());
     if (queue != null) {
       List<LeaseHolder> holders = queue.holders(Math.min(asker.deadline(), in(HOLDERS_TIMEOUT)));
-      long now = Micros.of(service.calendar().instant());
+      long now = Micros.of(clock.calendar().instant());
       holders.forEach(holder -> answer.addHolders(StatsCodec.message(holder, now)));
     }
     return answer.build();
@@ -334,13 +365,13 @@ public final class QueueServer {
     if (queue == null || slot == null) {
       return JoinCodec.message(PartSearch.Found.UNAVAILABLE);
     }
-    Reservation memory = asker.memory().in(service.pools().deliveries(), queue.account());
+    Reservation memory = asker.memory().in(deliveries, queue.account());
     return JoinCodec.message(
-        service.joins().searchHere(slot, JoinCodec.search(message), memory, asker.deadline()));
+        joins.searchHere(slot, JoinCodec.search(message), memory, asker.deadline()));
   }
 
   private Wire.ActivityAnswer activity(Wire.ActivityRequest message) {
-    ServedQueue queue = service.queues().find(message.getQueue());
+    ServedQueue queue = queues.find(message.getQueue());
     return ActivityCodec.message(
         queue == null
             ? QueueActivity.NONE
@@ -348,6 +379,6 @@ public final class QueueServer {
   }
 
   private long in(Duration time) {
-    return Micros.of(service.clock().instant().plus(time));
+    return Micros.of(clock.instant().plus(time));
   }
 }

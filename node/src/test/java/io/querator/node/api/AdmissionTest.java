@@ -7,6 +7,7 @@ import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.querator.api.outbox.OutboxCalls;
+import io.querator.api.wiring.Wiring;
 import io.querator.node.api.TestNode.Answer;
 import io.querator.queue.transfer.TransferTargets.Availability;
 import io.querator.service.AdmissionRules.Source;
@@ -29,7 +30,7 @@ class AdmissionTest {
   @AutoClose private static final TestNode NODE = new TestNode(new AdminKey());
 
   private final NodeService service = NODE.service();
-  private final OutboxCalls outbox = new OutboxCalls(service, NODE.quotas());
+  private final OutboxCalls outbox = Wiring.outboxCalls(service, NODE.quotas());
 
   /// The name of both the queue and its namespace.
   private final String name = "q-" + UUID.randomUUID();

@@ -171,16 +171,18 @@ final class TestNode implements AutoCloseable {
     service.start().orTimeout(10, TimeUnit.SECONDS).join();
     access.start().orTimeout(10, TimeUnit.SECONDS).join();
     Authenticator keys = new KeyAuthenticator(() -> access, rules, service.clock());
+    var backlog =
+        new BacklogPage.Source(Wiring.queueLookup(service), service.stats(), service.calendar());
     server =
         HttpServer.start(
             httpSettings(),
             new HttpApi(
-                Map.of(BacklogPage.PATH + "*", new BacklogPage(() -> service, keys)),
+                Map.of(BacklogPage.PATH + "*", new BacklogPage(() -> backlog, keys)),
                 Map.of(),
                 SiteRules.ANY_NAME,
                 keys,
                 AccessObserver.NONE));
-    server.memory().shareAmong(service);
+    server.memory().shareAmong(service.queues(), service.pools().deliveries());
     CallHandlers handlers =
         Wiring.handlers(
             service,

@@ -13,7 +13,6 @@ import io.querator.queue.chain.ChainReader;
 import io.querator.queue.suspend.BlockedJoins;
 import io.querator.service.NodeService;
 import io.querator.service.ServedQueue;
-import io.querator.service.join.JoinDiagnosis;
 import io.querator.service.join.JoinSurvey;
 import io.querator.service.join.OpenJoin;
 import io.querator.service.routing.PartitionSlot;
@@ -211,15 +210,15 @@ class WorkflowViewTest {
             .item();
     try (Reservation memory = service.pools().deliveries().open(queue.account())) {
       JoinSurvey survey =
-          new JoinSurvey(
-              service,
-              slot,
-              new ChainReader(partition.store(), partition.opened()),
-              memory,
-              deadline);
+          service
+              .joins()
+              .survey(
+                  slot, new ChainReader(partition.store(), partition.opened()), memory, deadline);
       JoinSurvey.Result result =
           survey.of(List.of(OpenJoin.of(slot, row.head(), row.extra(), true))).getFirst();
-      return new JoinDiagnosis(service, memory, deadline)
+      return service
+          .joins()
+          .diagnosis(memory, deadline)
           .ofJoin(result, row.head().placedAt() + Micros.of(time))
           .map(BlockedJoins.Example::obstacle);
     }

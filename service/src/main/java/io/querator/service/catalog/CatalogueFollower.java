@@ -24,9 +24,12 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Executor;
+import java.util.concurrent.Future;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
@@ -44,7 +47,7 @@ import org.slf4j.LoggerFactory;
 /// - This node has made the change, and calls [#changedHere] or [#mayHaveChanged].
 /// - Another node has announced the change, which leads to [#changedElsewhere].
 /// - A check of all queues' versions finds it. The check runs periodically after [#start], and on
-///   demand through [#checkAll] and [#catchUp].
+///   demand through [#checkAll] and [#catchUp()].
 ///
 /// The definition is read from the catalogue after each change, and these reads run one after
 /// another, so the last of several changes wins. The results are applied on the [ServiceThread].
@@ -256,6 +259,25 @@ public final class CatalogueFollower {
     return catchUps.request();
   }
 
+  /// Checks the catalogue for queues that this node does not know yet, because another node has
+  /// just created them. Blocks.
+  ///
+  /// @return true if this node now knows every queue that existed at the time of the call, or false
+  ///   if the timeout has passed first
+  public boolean catchUp(Duration timeout) {
+    try {
+      catchUp().get(timeout.toMillis(), TimeUnit.MILLISECONDS);
+      return true;
+    } catch (TimeoutException e) {
+      return false;
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+      return false;
+    } catch (ExecutionException e) {
+      throw new IllegalStateException("what is read is a value", e);
+    }
+  }
+
   private CompletableFuture<?> catchUpOnce(CompletableFuture<Boolean> caughtUp) {
     // The callback runs on the service thread, right after the check has filled `outdated`.
     return checkAll()
@@ -323,6 +345,23 @@ public final class CatalogueFollower {
   /// @return the same as [#changedHere(String)]
   public CompletableFuture<Followed> changedElsewhere(String queue) {
     return follow(new Change(queue, false, List.of()));
+  }
+
+  /// Like [#changedElsewhere], for a node that waits for the confirmation of its change.
+  ///
+  /// @return completes when the resulting work, such as opening new partitions, is done, or after
+  ///   `timeout`. It says whether this node has the new definition, even if a partition is still
+  ///   busy or down. If the catalogue is unavailable, this class logs that, and keeps retrying
+  public CompletableFuture<Boolean> hear(String queue, Duration timeout) {
+    CompletableFuture<Followed> followed = changedElsewhere(queue);
+    return followed
+        .thenCompose(Followed::done)
+        .exceptionallyCompose(e ->
+            e.getCause() instanceof StorageException.Unavailable
+                ? CompletableFuture.completedFuture(null)
+                : CompletableFuture.failedFuture(e))
+        .completeOnTimeout(null, timeout.toMillis(), TimeUnit.MILLISECONDS)
+        .thenApply(_ -> followed.state() == Future.State.SUCCESS);
   }
 
   /// Reloads a queue that this node has changed in the catalogue, and announces the change to the

@@ -3,7 +3,9 @@ package io.querator.service.join;
 import io.querator.queue.DropReason;
 import io.querator.queue.chain.ChainReader;
 import io.querator.queue.turn.TurnContext;
-import io.querator.service.NodeService;
+import io.querator.service.Queues;
+import io.querator.service.catalog.CatalogueFollower;
+import io.querator.service.catalog.MissingDefinitions;
 import io.querator.storage.PartitionKey;
 import io.querator.storage.item.ItemChain;
 import io.querator.storage.state.PartReport;
@@ -25,7 +27,9 @@ final class DeletedQueues {
   private static final ItemChain.Ending NO_QUEUE =
       ItemChain.Ending.failed(TurnContext.text(DropReason.NO_QUEUE));
 
-  private final NodeService service;
+  private final Queues queues;
+  private final CatalogueFollower follower;
+  private final MissingDefinitions missing;
   private final Consumer<List<PartReport>> fail;
   private final Map<Long, Boolean> deleted = new HashMap<>();
   private final List<PartReport> reports = new ArrayList<>();
@@ -33,8 +37,14 @@ final class DeletedQueues {
   /// The size of the parents that `reports` may wake, all of which must move in one turn.
   private long parentBytes;
 
-  DeletedQueues(NodeService service, Consumer<List<PartReport>> fail) {
-    this.service = service;
+  DeletedQueues(
+      Queues queues,
+      CatalogueFollower follower,
+      MissingDefinitions missing,
+      Consumer<List<PartReport>> fail) {
+    this.queues = queues;
+    this.follower = follower;
+    this.missing = missing;
     this.fail = fail;
   }
 
@@ -46,9 +56,7 @@ final class DeletedQueues {
     Map<Long, String> gone =
         split.targets().anchors().stream()
             .filter(anchor -> deleted.computeIfAbsent(anchor, _ -> isDeleted(anchor, join)))
-            .collect(
-                Collectors.toMap(
-                    anchor -> anchor, anchor -> join.queueName(anchor, service.queues())));
+            .collect(Collectors.toMap(anchor -> anchor, anchor -> join.queueName(anchor, queues)));
     if (gone.isEmpty()) {
       return;
     }
@@ -87,12 +95,10 @@ final class DeletedQueues {
   /// This node may not have heard of a new queue yet, so the catalogue must confirm the absence.
   /// The anchor may also belong to any queue whose definition is damaged or lost.
   private boolean isDeleted(long anchor, OpenJoin join) {
-    return !join.targets(service.queues()).containsKey(anchor)
-        && service.catchUp(CATALOGUE_TIMEOUT)
-        && service.queues().damaged().names().isEmpty()
-        && !join.targets(service.queues()).containsKey(anchor)
-        && !service
-            .missingDefinitions()
-            .mayReturn(join.queueName(anchor, service.queues()), new PartitionKey(anchor));
+    return !join.targets(queues).containsKey(anchor)
+        && follower.catchUp(CATALOGUE_TIMEOUT)
+        && queues.damaged().names().isEmpty()
+        && !join.targets(queues).containsKey(anchor)
+        && !missing.mayReturn(join.queueName(anchor, queues), new PartitionKey(anchor));
   }
 }

@@ -2,9 +2,10 @@ package io.querator.service.join;
 
 import io.querator.queue.budget.Reservation;
 import io.querator.queue.suspend.BlockedJoins;
-import io.querator.service.NodeService;
+import io.querator.service.Queues;
 import io.querator.service.ServedQueue;
 import io.querator.service.routing.PartitionSlot;
+import io.querator.service.stats.ClusterStats;
 import io.querator.service.stats.QueueStats;
 import io.querator.service.stats.RecentWork;
 import io.querator.storage.catalog.QueueDefinition;
@@ -28,21 +29,30 @@ public final class JoinDiagnosis {
 
   private static final int ANCESTORS_MAX = 100;
 
-  private final NodeService service;
+  private final Queues queues;
+  private final ClusterStats clusterStats;
+  private final JoinWatch watch;
   private final Reservation memory;
   private final long deadline;
   private final Map<String, Boolean> lacksWorkers = new HashMap<>();
   private final Map<JoinAddress, Optional<SeenPart>> ancestors = new HashMap<>();
 
-  public JoinDiagnosis(NodeService service, Reservation memory, long deadline) {
-    this.service = service;
+  JoinDiagnosis(
+      Queues queues,
+      ClusterStats clusterStats,
+      JoinWatch watch,
+      Reservation memory,
+      long deadline) {
+    this.queues = queues;
+    this.clusterStats = clusterStats;
+    this.watch = watch;
     this.memory = memory;
     this.deadline = deadline;
   }
 
   /// Returns what keeps a part from running at the moment, or null if nothing does.
   public @Nullable Obstacle of(SeenPart part) {
-    ServedQueue queue = service.queues().find(part.place().queue());
+    ServedQueue queue = queues.find(part.place().queue());
     return switch (part.state()) {
       case DEAD -> Obstacle.PART_DEAD;
       case MISSING -> Obstacle.PART_MISSING;
@@ -89,7 +99,7 @@ public final class JoinDiagnosis {
 
   /// A worker that neither waits nor holds a lease may be between two calls.
   private boolean lacksWorkers(ServedQueue queue) {
-    QueueStats stats = service.stats().of(queue);
+    QueueStats stats = clusterStats.of(queue);
     return stats.consumers().isEmpty()
         && stats.leased() == 0
         && stats.recent().sum(RecentWork.Kind.LEASED, RecentWork.MINUTE_POINTS / 2) == 0;
@@ -109,13 +119,13 @@ public final class JoinDiagnosis {
   }
 
   private Optional<SeenPart> waitingAt(JoinAddress join) {
-    ServedQueue queue = service.queues().find(join.queue());
+    ServedQueue queue = queues.find(join.queue());
     PartitionSlot slot = queue == null ? null : queue.partition(join.partition());
     if (slot == null) {
       return Optional.empty();
     }
     PartSearch search = new PartSearch(PartSearch.Scope.PARENTS, List.of(join), 0, 1);
-    return service.joins().search(slot, search, memory, deadline).parts().stream()
+    return watch.search(slot, search, memory, deadline).parts().stream()
         .filter(row -> row.state() == PartState.WAITING_FOR_PARTS)
         .findFirst();
   }

@@ -6,7 +6,6 @@ import io.querator.queue.chain.ChainReader;
 import io.querator.queue.memory.LowWaterMarks;
 import io.querator.queue.suspend.BlockedJoins;
 import io.querator.queue.suspend.Suspension;
-import io.querator.service.NodeService;
 import io.querator.service.browse.HeadPages;
 import io.querator.service.routing.PartitionSlot;
 import io.querator.storage.Micros;
@@ -15,6 +14,7 @@ import io.querator.storage.item.DueRange;
 import io.querator.storage.item.ItemChain;
 import io.querator.storage.item.ItemHead;
 import io.querator.storage.item.Subqueue;
+import java.time.InstantSource;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -42,11 +42,12 @@ final class JoinRound {
     static final Findings NONE = new Findings(Map.of(), Long.MIN_VALUE);
   }
 
-  private final NodeService service;
+  private final JoinWatch watch;
+  private final InstantSource calendar;
   private final PartitionSlot slot;
   private final ExtraPages rows;
-  private final ChainReader reader;
   private final Findings before;
+  private final ChainReader reader;
   private final DeletedQueues deleted;
   private final Map<Long, BlockedJoins.Example> blocked = new HashMap<>();
   private final TreeMap<Long, OpenJoin> batch = new TreeMap<>();
@@ -55,15 +56,20 @@ final class JoinRound {
   /// The position of the first join that is left to a later round.
   private long batchEnd = Long.MAX_VALUE;
 
-  JoinRound(NodeService service, PartitionSlot slot, ExtraPages rows, Findings before) {
-    this.service = service;
+  JoinRound(
+      JoinWatch watch,
+      InstantSource calendar,
+      PartitionSlot slot,
+      ExtraPages rows,
+      Findings before) {
+    this.watch = watch;
+    this.calendar = calendar;
     this.slot = slot;
     this.rows = rows;
     this.before = before;
     reader = new ChainReader(rows.partition().store(), rows.partition().opened());
     deleted =
-        new DeletedQueues(
-            service, reports -> rows.ask(new JobCommand.FailParts(reports), deadline()));
+        watch.deletedQueues(reports -> rows.ask(new JobCommand.FailParts(reports), deadline()));
   }
 
   /// @throws StorageException if the partition or its storage is unavailable
@@ -71,9 +77,8 @@ final class JoinRound {
     readJoins();
     deleted.flush();
     List<JoinSurvey.Result> results =
-        new JoinSurvey(service, slot, reader, rows.memory(), deadline())
-            .of(List.copyOf(batch.values()));
-    JoinDiagnosis diagnosis = new JoinDiagnosis(service, rows.memory(), deadline());
+        watch.survey(slot, reader, rows.memory(), deadline()).of(List.copyOf(batch.values()));
+    JoinDiagnosis diagnosis = watch.diagnosis(rows.memory(), deadline());
     for (JoinSurvey.Result result : results) {
       long position = result.join().address().position();
       Optional<BlockedJoins.Example> found = diagnosis.ofJoin(result, databaseTime());
@@ -146,10 +151,10 @@ final class JoinRound {
   }
 
   private long databaseTime() {
-    return Micros.of(service.calendar().instant()) + rows.partition().stats().clockOffset();
+    return Micros.of(calendar.instant()) + rows.partition().stats().clockOffset();
   }
 
   private long deadline() {
-    return service.joins().now() + TIMEOUT_MICROS;
+    return watch.now() + TIMEOUT_MICROS;
   }
 }

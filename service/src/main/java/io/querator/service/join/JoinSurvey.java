@@ -4,7 +4,6 @@ import static java.util.Objects.requireNonNull;
 
 import io.querator.queue.budget.Reservation;
 import io.querator.queue.chain.ChainReader;
-import io.querator.service.NodeService;
 import io.querator.service.Queues;
 import io.querator.service.ServedQueue;
 import io.querator.service.routing.PartitionSlot;
@@ -35,7 +34,8 @@ public final class JoinSurvey {
 
   private static final long SKEW_MICROS_MAX = 600_000_000;
 
-  private final NodeService service;
+  private final Queues queues;
+  private final JoinWatch watch;
   private final PartitionSlot slot;
   private final ChainReader reader;
   private final Reservation memory;
@@ -69,14 +69,15 @@ public final class JoinSurvey {
     }
   }
 
-  /// @param memory holds the parts that are found
-  public JoinSurvey(
-      NodeService service,
+  JoinSurvey(
+      Queues queues,
+      JoinWatch watch,
       PartitionSlot slot,
       ChainReader reader,
       Reservation memory,
       long deadline) {
-    this.service = service;
+    this.queues = queues;
+    this.watch = watch;
     this.slot = slot;
     this.reader = reader;
     this.memory = memory;
@@ -134,11 +135,11 @@ public final class JoinSurvey {
   private Set<ServedQueue> targets() {
     Set<ServedQueue> targets = new LinkedHashSet<>();
     for (Search search : lacking()) {
-      targets.addAll(search.join.targets(service.queues()).values());
+      targets.addAll(search.join.targets(queues).values());
       if (search.join.split().targets().anchors().isEmpty()) {
         // The split was stored without its queues. The search may end before it has seen all.
-        Stream.ofNullable(service.queues().find(slot.queue())).forEach(targets::add);
-        targets.addAll(service.queues().all());
+        Stream.ofNullable(queues.find(slot.queue())).forEach(targets::add);
+        targets.addAll(queues.all());
       }
     }
     return targets;
@@ -146,7 +147,6 @@ public final class JoinSurvey {
 
   /// A part that dies before it is sent goes to its parent's dead-letter queue.
   private Set<ServedQueue> deadQueues(Set<ServedQueue> targets) {
-    Queues queues = service.queues();
     Set<ServedQueue> found = new LinkedHashSet<>();
     for (ServedQueue source :
         Stream.concat(targets.stream(), Stream.ofNullable(queues.find(slot.queue()))).toList()) {
@@ -172,7 +172,7 @@ public final class JoinSurvey {
             joins.stream().map(OpenJoin::address).toList(),
             since - (quick ? USUAL_SKEW_MICROS : SKEW_MICROS_MAX),
             quick ? parts + SPARE_ROWS : Integer.MAX_VALUE);
-    PartSearch.Found found = service.joins().search(where, search, memory, deadline);
+    PartSearch.Found found = watch.search(where, search, memory, deadline);
     complete &= found.complete();
     found
         .parts()
@@ -193,7 +193,7 @@ public final class JoinSurvey {
               anchors.isEmpty()
                   ? ""
                   : names.computeIfAbsent(
-                      anchors.get(part), anchor -> join.queueName(anchor, service.queues()));
+                      anchors.get(part), anchor -> join.queueName(anchor, queues));
           search.seen.put(
               part,
               SeenPart.absent(

@@ -2,22 +2,32 @@ package io.querator.service.join;
 
 import io.querator.queue.Partition;
 import io.querator.queue.PartitionStats;
+import io.querator.queue.budget.MemoryPool;
 import io.querator.queue.budget.Reservation;
-import io.querator.service.NodeService;
+import io.querator.queue.chain.ChainReader;
+import io.querator.queue.time.NodeClock;
 import io.querator.service.QueuePartition;
+import io.querator.service.Queues;
 import io.querator.service.ServedQueue;
+import io.querator.service.catalog.CatalogueFollower;
+import io.querator.service.catalog.MissingDefinitions;
+import io.querator.service.catalog.QueueDefinitions;
 import io.querator.service.ownership.OwnerTask;
+import io.querator.service.routing.PartitionRouter;
 import io.querator.service.routing.PartitionSlot;
 import io.querator.service.routing.Peers;
+import io.querator.service.stats.ClusterStats;
 import io.querator.storage.Micros;
 import io.querator.storage.PartitionKey;
 import io.querator.storage.StorageException;
+import io.querator.storage.state.PartReport;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Semaphore;
+import java.util.function.Consumer;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -39,12 +49,36 @@ public final class JoinWatch implements OwnerTask {
   private static final int ROUNDS_MAX = 4;
   private static final Logger log = LoggerFactory.getLogger(JoinWatch.class);
 
-  private final NodeService service;
+  private final Queues queues;
+  private final JoinPeers peers;
+  private final ClusterStats clusterStats;
+  private final QueueDefinitions definitions;
+  private final CatalogueFollower follower;
+  private final MissingDefinitions missing;
+  private final MemoryPool deliveries;
+  private final NodeClock clock;
+  private final PartitionRouter router;
   private final Semaphore rounds = new Semaphore(ROUNDS_MAX, true);
   private final Map<PartitionKey, JoinRound.Findings> findings = new ConcurrentHashMap<>();
 
-  public JoinWatch(NodeService service) {
-    this.service = service;
+  public JoinWatch(
+      Queues queues,
+      JoinPeers peers,
+      ClusterStats clusterStats,
+      QueueDefinitions definitions,
+      CatalogueFollower follower,
+      MissingDefinitions missing,
+      MemoryPool deliveries,
+      NodeClock clock) {
+    this.queues = queues;
+    this.peers = peers;
+    this.clusterStats = clusterStats;
+    this.definitions = definitions;
+    this.follower = follower;
+    this.missing = missing;
+    this.deliveries = deliveries;
+    this.clock = clock;
+    router = new PartitionRouter(peers, clock);
   }
 
   @Override
@@ -55,7 +89,7 @@ public final class JoinWatch implements OwnerTask {
   /// Any queue can have joins, so a node with many queues looks for them less often.
   @Override
   public Duration interval() {
-    return STEP.multipliedBy(Math.clamp(service.queues().size() / QUEUES_PER_STEP, 1, STEPS_MAX));
+    return STEP.multipliedBy(Math.clamp(queues.size() / QUEUES_PER_STEP, 1, STEPS_MAX));
   }
 
   @Override
@@ -79,7 +113,7 @@ public final class JoinWatch implements OwnerTask {
       /// Most joins end before the first round, and then cost no read.
       private long nextRound = now() + Micros.of(STEP);
 
-      private long removals = service.queues().removals();
+      private long removals = queues.removals();
 
       /// The time of the next round if a queue has been deleted.
       private long afterRemoval;
@@ -89,9 +123,8 @@ public final class JoinWatch implements OwnerTask {
         if (!hasJoins(slot)) {
           return Optional.empty();
         }
-        if (now() >= nextRound
-            || (now() >= afterRemoval && removals != service.queues().removals())) {
-          removals = service.queues().removals();
+        if (now() >= nextRound || (now() >= afterRemoval && removals != queues.removals())) {
+          removals = queues.removals();
           long pause = pauseAfter(examine(queue, slot), findings.size());
           nextRound = now() + Math.max(PAUSE_MICROS_MIN, pause);
           afterRemoval = now() + Math.min(REMOVAL_PAUSE_MICROS_MAX, pause);
@@ -117,13 +150,14 @@ public final class JoinWatch implements OwnerTask {
   private long examine(ServedQueue queue, PartitionSlot slot) {
     rounds.acquireUninterruptibly();
     long began = now();
-    try (Reservation memory = service.pools().deliveries().open(queue.account())) {
+    try (Reservation memory = deliveries.open(queue.account())) {
       Partition partition = slot.partitionNow();
       if (partition != null) {
         JoinRound.Findings before = findings.getOrDefault(slot.key(), JoinRound.Findings.NONE);
         findings.put(
             slot.key(),
-            new JoinRound(service, slot, new ExtraPages(partition, memory), before).run());
+            new JoinRound(this, clock.calendar(), slot, new ExtraPages(partition, memory), before)
+                .run());
       }
       return now() - began;
     } catch (StorageException.Unavailable | StorageException.Fenced e) {
@@ -137,6 +171,22 @@ public final class JoinWatch implements OwnerTask {
     }
   }
 
+  /// Prepares a search for the open parts of joins in `slot`, which this node owns.
+  ///
+  /// @param memory holds the parts that are found
+  public JoinSurvey survey(
+      PartitionSlot slot, ChainReader reader, Reservation memory, long deadline) {
+    return new JoinSurvey(queues, this, slot, reader, memory, deadline);
+  }
+
+  public JoinDiagnosis diagnosis(Reservation memory, long deadline) {
+    return new JoinDiagnosis(queues, clusterStats, this, memory, deadline);
+  }
+
+  DeletedQueues deletedQueues(Consumer<List<PartReport>> fail) {
+    return new DeletedQueues(queues, follower, missing, fail);
+  }
+
   boolean isBlocked(PartitionKey partition, long position) {
     return findings
         .getOrDefault(partition, JoinRound.Findings.NONE)
@@ -145,7 +195,7 @@ public final class JoinWatch implements OwnerTask {
   }
 
   long now() {
-    return Micros.of(service.clock().instant());
+    return Micros.of(clock.instant());
   }
 
   /// Executes a search on the owner of a partition. Blocks.
@@ -154,14 +204,11 @@ public final class JoinWatch implements OwnerTask {
     if (now() >= deadline) {
       return PartSearch.Found.UNAVAILABLE;
     }
-    return service
-        .router()
-        .tryOnOwner(
-            slot,
-            deadline,
-            () -> searchHere(slot, search, memory, deadline),
-            owner ->
-                service.peers().findParts(Peers.Target.of(owner, slot), search, memory, deadline));
+    return router.tryOnOwner(
+        slot,
+        deadline,
+        () -> searchHere(slot, search, memory, deadline),
+        owner -> peers.findParts(Peers.Target.of(owner, slot), search, memory, deadline));
   }
 
   /// Executes a search in a partition that is open on this node. Blocks.
@@ -169,11 +216,9 @@ public final class JoinWatch implements OwnerTask {
   /// @param memory holds the result
   public PartSearch.Found searchHere(
       PartitionSlot slot, PartSearch search, Reservation memory, long deadline) {
-    ServedQueue queue = service.queues().find(slot.queue());
+    ServedQueue queue = queues.find(slot.queue());
     Partition partition = slot.partitionNow();
-    if (queue == null
-        || partition == null
-        || service.definitions().isUnavailable(slot.record().storage())) {
+    if (queue == null || partition == null || definitions.isUnavailable(slot.record().storage())) {
       return PartSearch.Found.UNAVAILABLE;
     }
     try {

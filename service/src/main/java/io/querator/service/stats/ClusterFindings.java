@@ -4,10 +4,11 @@ import io.querator.cluster.Member;
 import io.querator.cluster.NodeId;
 import io.querator.cluster.NodeLoad;
 import io.querator.cluster.member.ClusterMember;
-import io.querator.service.NodeService;
+import io.querator.service.Queues;
 import io.querator.service.ServedQueue;
 import io.querator.service.ServiceThread;
 import io.querator.service.Storages;
+import io.querator.service.ownership.ClusterAssignment;
 import io.querator.service.ownership.TooOldNodes;
 import io.querator.service.routing.PartitionSlot;
 import java.time.Duration;
@@ -35,9 +36,14 @@ public final class ClusterFindings {
   /// A partition is reported when it has failed for longer than a failover normally takes.
   private static final Duration GRACE = Duration.ofSeconds(5);
 
-  private final NodeService service;
   private final ServiceThread thread;
   private final Storages storages;
+  private final Queues queues;
+  private final Findings findings;
+  private final StorageTroubles troubles;
+  private final ClusterMember member;
+  private final ClusterAssignment assignment;
+  private final int partitionsMax;
   private final PeerFindings peers;
   private final MissingSeeds missingSeeds = new MissingSeeds();
   private final Overloads overloads = new Overloads();
@@ -62,24 +68,43 @@ public final class ClusterFindings {
     }
   }
 
-  public ClusterFindings(NodeService service, ServiceThread thread, Storages storages) {
-    this.service = service;
+  public ClusterFindings(
+      ServiceThread thread,
+      Storages storages,
+      Queues queues,
+      Findings findings,
+      StorageTroubles troubles,
+      ClusterMember member,
+      ClusterAssignment assignment,
+      HealthPeers nodes,
+      int partitionsMax) {
     this.thread = thread;
     this.storages = storages;
-    peers =
-        new PeerFindings(service.peers()::others, service.peers()::report, thread::runInBackground);
+    this.queues = queues;
+    this.findings = findings;
+    this.troubles = troubles;
+    this.member = member;
+    this.assignment = assignment;
+    this.partitionsMax = partitionsMax;
+    peers = new PeerFindings(nodes::others, nodes::report, thread::runInBackground);
   }
 
   public void begin() {
-    service.findings().add(this::outages);
-    service.findings().add(() -> partitions);
-    service.findings().add(this::replacedProcesses);
+    findings.add(this::outages);
+    findings.add(() -> partitions);
+    findings.add(this::replacedProcesses);
     // A node that has not joined knows no owners, and would report partitions that are served.
-    service.member().whenAdmitted().thenRun(() -> thread.runOnBeat(INTERVAL, this::check));
+    member.whenAdmitted().thenRun(() -> thread.runOnBeat(INTERVAL, this::check));
+  }
+
+  /// Returns what this node tells the other nodes about itself.
+  public NodeReport ownReport() {
+    return new NodeReport(
+        findings.current(), assignment.load().orElse(null), NodeReport.Seed.of(member));
   }
 
   private List<Finding> replacedProcesses() {
-    return service.member().replacedProcesses().stream().map(DuplicateNodes::finding).toList();
+    return member.replacedProcesses().stream().map(DuplicateNodes::finding).toList();
   }
 
   /// Returns the findings of all nodes, the critical ones first. Those of other nodes are a few
@@ -88,12 +113,12 @@ public final class ClusterFindings {
     List<Reported> all = new ArrayList<>();
     // Every node sees the same members, so findings about them are not sent to other nodes.
     Stream.of(
-            service.findings().current(),
+            findings.current(),
             missingSeeds.findings(),
-            TooOldNodes.findings(service.member()),
+            TooOldNodes.findings(member),
             SharedMachine.findings(seeds().seeds(), seedReports()))
         .flatMap(List::stream)
-        .forEach(one -> all.add(new Reported(service.member().node(), one)));
+        .forEach(one -> all.add(new Reported(member.node(), one)));
     peers
         .byNode()
         .forEach(
@@ -106,8 +131,8 @@ public final class ClusterFindings {
   public NodeLoads loads() {
     Map<NodeId, NodeLoad> loads = new HashMap<>();
     peers.byNode().forEach((node, report) -> loads.compute(node, (_, _) -> report.load()));
-    service.load().ifPresent(own -> loads.put(service.member().node(), own));
-    return new NodeLoads(loads, key -> service.partition(key).map(NodeLoads.Place::of));
+    assignment.load().ifPresent(own -> loads.put(member.node(), own));
+    return new NodeLoads(loads, key -> assignment.find(key).map(NodeLoads.Place::of));
   }
 
   /// Sets how to tell that a node is running, but stays out of the cluster because it fails a
@@ -120,7 +145,6 @@ public final class ClusterFindings {
 
   /// Returns the current state of the seed nodes.
   public SeedStatus seeds() {
-    ClusterMember member = service.member();
     NodeId leader = member.leader().orElse(null);
     if (leader == null) {
       return SeedStatus.leaderless(
@@ -139,7 +163,7 @@ public final class ClusterFindings {
 
   private Map<NodeId, NodeReport.Seed> seedReports() {
     Map<NodeId, NodeReport.Seed> seeds = new HashMap<>(peers.seeds());
-    seeds.put(service.member().node(), NodeReport.Seed.of(service.member()));
+    seeds.put(member.node(), NodeReport.Seed.of(member));
     return seeds;
   }
 
@@ -158,14 +182,15 @@ public final class ClusterFindings {
   }
 
   private List<Finding> outages() {
-    return service.troubles().stream()
+    return troubles.all().stream()
         .filter(trouble -> trouble.kind().equals(StorageTrouble.AWAY))
         .map(this::outage)
         .toList();
   }
 
   private Finding outage(StorageTrouble away) {
-    String error = service.storageFailures().getOrDefault(away.storage(), "it does not answer");
+    String error =
+        troubles.heartbeats().failures().getOrDefault(away.storage(), "it does not answer");
     return Finding.critical(
             "storage_unavailable", "The database cannot be used: " + error, Remedies.of(error))
         .inStorage(away.storage())
@@ -175,12 +200,12 @@ public final class ClusterFindings {
   private void check() {
     thread.runOnBeat(INTERVAL, this::check);
     PartitionCheck check =
-        new PartitionCheck(service.member(), peers, storages.all(), outages(), otherClusters());
+        new PartitionCheck(member, peers, storages.all(), outages(), otherClusters());
     Set<PartitionName> reportedElsewhere = reportedElsewhere();
     Map<PartitionSlot, Long> stillFailing = new HashMap<>();
     List<Finding> found = new ArrayList<>();
     long now = System.nanoTime();
-    for (ServedQueue queue : service.queues().all()) {
+    for (ServedQueue queue : queues.all()) {
       for (PartitionSlot slot : queue.partitions()) {
         boolean reported =
             reportedElsewhere.contains(new PartitionName(slot.queue(), slot.index()));
@@ -199,14 +224,14 @@ public final class ClusterFindings {
     failingSince = stillFailing;
     partitions = found;
     missingSeeds.see(seeds(), failsCheck, now);
-    overloads.see(loads(), service.definitions().partitionsMax(), now);
+    overloads.see(loads(), partitionsMax, now);
     peers.refresh();
   }
 
   /// Returns what this node and the others report about other clusters.
   private List<Finding> otherClusters() {
     return Stream.concat(
-            Stream.of(service.findings().current()),
+            Stream.of(findings.current()),
             peers.byNode().values().stream().map(NodeReport::findings))
         .flatMap(List::stream)
         .filter(finding -> finding.kind().equals(OtherClusters.KIND))

@@ -15,7 +15,7 @@ import org.jspecify.annotations.Nullable;
 /// This node may not have heard of a queue that another node has just created. Acting on such a
 /// false "gone" would deliver items twice, so the `isGone` methods read the catalogue again first.
 ///
-/// @param catchUp see [io.querator.service.NodeService#catchUp(Duration)]
+/// @param catchUp see [io.querator.service.catalog.CatalogueFollower#catchUp(Duration)]
 /// @param mayReturn see [io.querator.service.catalog.MissingDefinitions#mayReturn]
 public record TransferDirectory(
     Queues queues, Predicate<Duration> catchUp, BiPredicate<String, PartitionKey> mayReturn) {

@@ -66,7 +66,7 @@ class DamagedDefinitionsTest {
       PartitionKey anchor = service.find("q").anchor();
 
       isDamaged = true;
-      service.node.hear("q", Duration.ofMinutes(1)).join();
+      service.node.follower().hear("q", Duration.ofMinutes(1)).join();
 
       assertThat(service.node.transfers().availability("q", anchor))
           .isEqualTo(Availability.UNKNOWN);
@@ -79,7 +79,7 @@ class DamagedDefinitionsTest {
           .doesNotContain("secret");
 
       isDamaged = false;
-      service.node.hear("q", Duration.ofMinutes(1)).join();
+      service.node.follower().hear("q", Duration.ofMinutes(1)).join();
 
       assertThat(service.node.transfers().availability("q", anchor)).isEqualTo(Availability.OPEN);
       assertThat(service.node.queues().damaged().findings()).isEmpty();
@@ -120,7 +120,7 @@ class DamagedDefinitionsTest {
       QueueRecord lost = stored.queue("q").orElseThrow();
 
       assertThat(stored.delete("q", lost.version())).isTrue();
-      service.node.hear("q", Duration.ofMinutes(1)).join();
+      service.node.follower().hear("q", Duration.ofMinutes(1)).join();
 
       for (PartitionRecord partition : lost.partitions()) {
         assertThat(service.node.transfers().availability("q", partition.key()))

@@ -102,7 +102,7 @@ class MissingPartitionsTest {
               .map(one -> one.key().equals(slot.key()) ? one.at(moved) : one)
               .toList();
       assertThat(catalogue.replace(before.with(partitions))).isTrue();
-      service.node.hear("q", Duration.ofMinutes(1)).join();
+      service.node.follower().hear("q", Duration.ofMinutes(1)).join();
 
       assertThat(service.node.missing().size()).isZero();
     }

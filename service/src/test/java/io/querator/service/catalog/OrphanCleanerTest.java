@@ -77,7 +77,7 @@ class OrphanCleanerTest {
       service.produce(service.find("lost"), "kept");
       QueueRecord lost = catalogue.queue("lost").orElseThrow();
       catalogue.delete("lost", lost.version());
-      service.node.hear("lost", Duration.ofMinutes(1)).join();
+      service.node.follower().hear("lost", Duration.ofMinutes(1)).join();
       back.set(Duration.ZERO);
 
       service.node.orphanCleaner().drop();
@@ -87,7 +87,7 @@ class OrphanCleanerTest {
           .asString()
           .contains("q_" + lost.partitions().getFirst().key());
       catalogue.create(lost);
-      service.node.hear("lost", Duration.ofMinutes(1)).join();
+      service.node.follower().hear("lost", Duration.ofMinutes(1)).join();
       assertThat(service.lease(service.find("lost"), 1).items())
           .map(TestService::payload)
           .containsExactly("kept");

@@ -7,6 +7,7 @@ import io.querator.access.AccessData;
 import io.querator.api.outbox.OutboxCalls;
 import io.querator.api.outbox.OutboxTargets;
 import io.querator.api.quota.Quotas;
+import io.querator.api.wiring.Wiring;
 import io.querator.client.message.QueueProduceItem;
 import io.querator.queue.LeaseCommand;
 import io.querator.queue.LeasedItem;
@@ -57,7 +58,7 @@ final class OutboxNode implements AutoCloseable {
             new MemoryCatalogue());
     AccessData access = new AccessData(new MemoryAccessLog(), List::of, InstantSource.system());
     quotas = new Quotas(access, service.node.queues(), service.node.clock(), Map::of);
-    calls = new OutboxCalls(service.node, quotas);
+    calls = Wiring.outboxCalls(service.node, quotas);
     service.started();
   }
 

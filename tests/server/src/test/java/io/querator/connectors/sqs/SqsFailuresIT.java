@@ -26,7 +26,6 @@ import io.querator.api.RequestContext;
 import io.querator.api.codec.Encoded;
 import io.querator.api.outbox.LocalOutboxes;
 import io.querator.api.push.LocalPush;
-import io.querator.api.queue.QueueDirectory;
 import io.querator.api.quota.Quotas;
 import io.querator.api.route.Forwarding;
 import io.querator.api.wiring.Wiring;
@@ -87,7 +86,7 @@ class SqsFailuresIT {
             new Api.Policy(() -> {}, 10, CallObserver.NONE, AccessObserver.NONE));
     SqsAdapter.Backend backend =
         new SqsAdapter.Backend(
-            api, new QueueDirectory(service.node), new SqsSettings(null, "000000000000", "a"));
+            api, Wiring.queueDirectory(service.node), new SqsSettings(null, "000000000000", "a"));
     adapter = new SqsAdapter(_ -> _ -> Caller.ANYONE, () -> backend, (_, _) -> {});
     service.started();
   }
