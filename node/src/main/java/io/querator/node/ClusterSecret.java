@@ -3,7 +3,7 @@ package io.querator.node;
 import io.querator.client.text.TextReader;
 import io.querator.node.config.ClusterSettings;
 import io.querator.node.config.Secret;
-import io.querator.service.stats.Finding;
+import io.querator.service.finding.Finding;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;

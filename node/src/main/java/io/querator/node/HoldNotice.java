@@ -1,7 +1,7 @@
 package io.querator.node;
 
-import io.querator.service.stats.Finding;
-import io.querator.service.stats.Findings;
+import io.querator.service.finding.Finding;
+import io.querator.service.finding.Findings;
 import java.util.List;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;

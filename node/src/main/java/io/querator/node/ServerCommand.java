@@ -17,7 +17,7 @@ import io.querator.node.config.SettingsReader;
 import io.querator.node.log.Logging;
 import io.querator.node.log.StandardStreams;
 import io.querator.node.memory.UnusedMemory;
-import io.querator.service.stats.Finding;
+import io.querator.service.finding.Finding;
 import io.querator.storage.outbox.OutboxName;
 import java.io.IOException;
 import java.net.URI;

@@ -7,7 +7,7 @@ import io.querator.connectors.sqs.SqsAdapter;
 import io.querator.connectors.sqs.SqsAuthenticator;
 import io.querator.connectors.sqs.SqsSettings;
 import io.querator.node.config.NodeSettings;
-import io.querator.service.NodeService;
+import io.querator.service.wiring.NodeService;
 import org.jspecify.annotations.Nullable;
 
 /// Connects the SQS adapter to a node. The adapter exists before the node serves calls, so that SQS

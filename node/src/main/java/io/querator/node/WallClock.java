@@ -1,7 +1,7 @@
 package io.querator.node;
 
 import io.querator.queue.time.NodeClock;
-import io.querator.service.SteadyClock;
+import io.querator.service.thread.SteadyClock;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;

@@ -2,7 +2,6 @@ package io.querator.service;
 
 import static java.util.Objects.requireNonNull;
 
-import io.querator.service.catalog.DamagedDefinitions;
 import io.querator.service.lease.LeasedQueue;
 import io.querator.storage.catalog.DeadLetterRule;
 import io.querator.storage.catalog.PartitionRecord;
@@ -27,7 +26,7 @@ import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /// This node's in-memory registry of all queues in the catalogue. Any thread may read it, but only
-/// the [ServiceThread] changes it.
+/// the `ServiceThread` changes it.
 public final class Queues implements LeasedQueue.Lookup {
   /// Orders names by their UTF-8 bytes. This differs from [String#compareTo], which compares UTF-16
   /// code units.
@@ -137,7 +136,7 @@ public final class Queues implements LeasedQueue.Lookup {
   }
 
   /// Sets the listener that gets each queue just before it is removed.
-  void beforeRemoval(Consumer<ServedQueue> listener) {
+  public void beforeRemoval(Consumer<ServedQueue> listener) {
     removalListener = listener;
   }
 

@@ -69,7 +69,7 @@ import org.jspecify.annotations.Nullable;
 ///
 /// Request handlers call [#produce], [#lease], [#complete] and the similar methods, which block
 /// until the result is known. All deadlines are microseconds since 1970. Any thread may call these
-/// methods, but only the [ServiceThread] changes the definition and the set of slots. A queue that
+/// methods, but only the `ServiceThread` changes the definition and the set of slots. A queue that
 /// is deleted and created again gets a new instance.
 public final class ServedQueue implements LeasedQueue {
   private final Queues queues;
@@ -485,7 +485,7 @@ public final class ServedQueue implements LeasedQueue {
 
   /// Rejects all future calls and ends the waiting lease requests, all with `reason`. Any thread
   /// may call this.
-  void refuse(Reason reason) {
+  public void refuse(Reason reason) {
     closed = reason;
     produces.close(reason);
     leases.close(reason);

@@ -6,6 +6,7 @@ import static org.awaitility.Awaitility.await;
 import io.querator.queue.Outcome;
 import io.querator.queue.Produced;
 import io.querator.service.routing.PartitionSlot;
+import io.querator.service.storage.Storage;
 import io.querator.storage.FaultyPartitionStore;
 import io.querator.storage.memory.MemoryCatalogue;
 import io.querator.storage.memory.MemoryPartitionStore;

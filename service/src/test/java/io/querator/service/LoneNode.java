@@ -14,7 +14,7 @@ import io.querator.cluster.atomix.RaftSettings;
 import io.querator.cluster.member.ClusterMember;
 import io.querator.cluster.member.MemberSettings;
 import io.querator.cluster.member.OwnershipHost;
-import io.querator.service.ownership.Membership;
+import io.querator.service.member.Membership;
 import io.querator.storage.alarm.LimitedWait;
 import java.nio.file.Path;
 import java.util.Collection;

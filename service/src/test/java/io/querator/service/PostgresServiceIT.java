@@ -15,6 +15,7 @@ import io.querator.queue.waiting.LeaseAnswer;
 import io.querator.service.browse.ItemReader.Kind;
 import io.querator.service.browse.ListedItem;
 import io.querator.service.routing.PartitionSlot;
+import io.querator.service.storage.Storage;
 import io.querator.storage.PartitionKey;
 import io.querator.storage.Seeds;
 import io.querator.storage.TestPostgres;

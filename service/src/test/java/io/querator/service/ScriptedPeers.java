@@ -1,6 +1,6 @@
 package io.querator.service;
 
-import io.querator.service.ownership.NodePeers;
+import io.querator.service.member.NodePeers;
 import java.lang.reflect.Proxy;
 import java.util.Map;
 

@@ -10,6 +10,7 @@ import io.querator.queue.Produced;
 import io.querator.queue.waiting.LeaseAnswer;
 import io.querator.service.routing.PartitionSlot;
 import io.querator.service.routing.PartitionSlot.Health;
+import io.querator.service.storage.Storage;
 import io.querator.storage.FaultyPartitionStore;
 import io.querator.storage.PartitionStore;
 import io.querator.storage.StorageException;

@@ -13,6 +13,7 @@ import io.querator.service.catalog.DefinitionResult;
 import io.querator.service.routing.PartitionSlot;
 import io.querator.service.routing.PartitionSlot.Health;
 import io.querator.service.routing.Placed;
+import io.querator.service.storage.Storage;
 import io.querator.storage.FaultyPartitionStore;
 import io.querator.storage.Micros;
 import io.querator.storage.memory.MemoryCatalogue;

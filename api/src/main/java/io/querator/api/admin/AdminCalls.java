@@ -6,8 +6,8 @@ import io.querator.api.CallHandlers;
 import io.querator.api.QueueLookup;
 import io.querator.api.queue.Namespaces;
 import io.querator.client.Call;
-import io.querator.service.NodeService;
-import io.querator.service.stats.ClusterFindings;
+import io.querator.service.health.ClusterFindings;
+import io.querator.service.wiring.NodeService;
 
 /// Registers the calls of administrators.
 public final class AdminCalls {

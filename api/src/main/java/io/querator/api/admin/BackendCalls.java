@@ -7,9 +7,9 @@ import io.querator.api.CallHandlers;
 import io.querator.api.QueueLookup;
 import io.querator.api.Refusals;
 import io.querator.client.Call;
-import io.querator.service.Storages;
+import io.querator.service.clusterstats.ClusterStats;
 import io.querator.service.relocation.PartitionMoves;
-import io.querator.service.stats.ClusterStats;
+import io.querator.service.storage.Storages;
 import java.util.function.BooleanSupplier;
 
 /// Registers the calls about the storages' affinities, and makes the checks that they share.

@@ -7,9 +7,9 @@ import io.querator.api.RequestContext;
 import io.querator.api.queue.QueuePlacements;
 import io.querator.client.message.QueuesRebalanceRequest;
 import io.querator.client.message.QueuesRebalanceResponse;
-import io.querator.service.Storages;
 import io.querator.service.relocation.PartitionMoves;
 import io.querator.service.relocation.RebalancePlan;
+import io.querator.service.storage.Storages;
 import java.time.Duration;
 import java.util.List;
 

@@ -8,7 +8,7 @@ import io.querator.client.Limits;
 import io.querator.client.Text;
 import io.querator.client.message.Reply;
 import io.querator.client.message.StorageBackendsUpdateRequest;
-import io.querator.service.Storages;
+import io.querator.service.storage.Storages;
 
 /// Handles `storage/backends.update`, which saves a storage's affinity.
 record UpdateBackendHandler(Storages storages, AccessData saved)

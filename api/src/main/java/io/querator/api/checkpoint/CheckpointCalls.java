@@ -11,7 +11,7 @@ import io.querator.api.route.PartitionOfIds;
 import io.querator.api.route.Placements;
 import io.querator.api.route.Routes;
 import io.querator.client.Call;
-import io.querator.service.NodeService;
+import io.querator.service.wiring.NodeService;
 
 /// Registers the calls for checkpoints and signals.
 public final class CheckpointCalls {

@@ -7,7 +7,7 @@ import io.querator.api.field.Deadlines;
 import io.querator.api.job.JobRoutes;
 import io.querator.api.route.Routes;
 import io.querator.client.Call;
-import io.querator.service.NodeService;
+import io.querator.service.wiring.NodeService;
 
 /// Registers the calls about dead-letter queues and redrives.
 public final class DeadLetterCalls {

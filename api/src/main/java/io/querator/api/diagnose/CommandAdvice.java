@@ -3,7 +3,7 @@ package io.querator.api.diagnose;
 import io.querator.client.message.QueueExplainResponse;
 import io.querator.client.message.QueueItem;
 import io.querator.client.message.QueueReason;
-import io.querator.service.stats.Remedies;
+import io.querator.service.health.Remedies;
 import java.util.List;
 import java.util.stream.Stream;
 

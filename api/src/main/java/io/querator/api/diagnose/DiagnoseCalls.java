@@ -18,9 +18,9 @@ import io.querator.api.schedule.ScheduleHandlers;
 import io.querator.client.Call;
 import io.querator.cluster.NodeId;
 import io.querator.queue.budget.MemoryPool;
-import io.querator.service.NodeService;
 import io.querator.service.browse.ItemReader;
-import io.querator.service.stats.ClusterStats;
+import io.querator.service.clusterstats.ClusterStats;
+import io.querator.service.wiring.NodeService;
 import java.time.Duration;
 import java.util.List;
 

@@ -5,7 +5,7 @@ import io.querator.client.message.QueueExplainRequest;
 import io.querator.client.message.QueueExplainResponse;
 import io.querator.client.message.QueueHistory;
 import io.querator.client.message.QueuePartition;
-import io.querator.service.stats.QueueActivity;
+import io.querator.service.clusterstats.QueueActivity;
 import io.querator.service.stats.WorkHistory.Point;
 import io.querator.service.stats.WorkHistory.Reach;
 import java.util.Map;

@@ -7,7 +7,7 @@ import io.querator.client.message.QueueOverview;
 import io.querator.queue.suspend.SuspendedStats;
 import io.querator.service.Queues;
 import io.querator.service.ServedQueue;
-import io.querator.service.stats.PartitionReport;
+import io.querator.service.routing.PartitionReport;
 import io.querator.service.stats.QueueStats;
 import io.querator.service.stats.RecentWork;
 import io.querator.service.stats.RecentWork.Kind;

@@ -1,7 +1,7 @@
 package io.querator.api.diagnose;
 
 import io.querator.queue.inspect.LeaseHolder;
-import io.querator.service.stats.PartitionReport;
+import io.querator.service.routing.PartitionReport;
 import io.querator.service.stats.QueueStats;
 import io.querator.service.stats.RecentWork;
 import io.querator.service.stats.RecentWork.Kind;

@@ -6,7 +6,7 @@ import io.querator.client.message.QueueOverview;
 import io.querator.cluster.member.ClusterMember;
 import io.querator.service.Queues;
 import io.querator.service.ServedQueue;
-import io.querator.service.stats.ClusterStats;
+import io.querator.service.clusterstats.ClusterStats;
 import io.querator.service.stats.QueueStats;
 import io.querator.storage.Micros;
 import java.time.InstantSource;

@@ -6,7 +6,7 @@ import io.querator.api.diagnose.QueueCondition.Unserved;
 import io.querator.client.message.QueueReason;
 import io.querator.queue.inspect.LeaseHolder;
 import io.querator.queue.suspend.SuspendedStats;
-import io.querator.service.stats.PartitionReport;
+import io.querator.service.routing.PartitionReport;
 import io.querator.service.stats.QueueStats;
 import io.querator.service.stats.RecentWork;
 import io.querator.service.stats.RecentWork.Kind;

@@ -5,7 +5,7 @@ import io.querator.api.RequestContext;
 import io.querator.api.schedule.ScheduleHandlers;
 import io.querator.client.message.Schedule;
 import io.querator.client.message.SchedulesListRequest;
-import io.querator.service.stats.PartitionReport;
+import io.querator.service.routing.PartitionReport;
 import java.time.Duration;
 import java.util.List;
 import org.slf4j.Logger;

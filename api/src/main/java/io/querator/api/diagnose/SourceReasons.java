@@ -2,7 +2,7 @@ package io.querator.api.diagnose;
 
 import io.querator.client.message.QueueReason;
 import io.querator.service.ServedQueue;
-import io.querator.service.stats.ClusterStats;
+import io.querator.service.clusterstats.ClusterStats;
 import io.querator.service.stats.QueueStats;
 import io.querator.service.stats.RecentWork;
 import io.querator.storage.catalog.KeepRule;

@@ -15,8 +15,8 @@ import io.querator.client.Call;
 import io.querator.client.message.StorageItem;
 import io.querator.client.message.StorageItemsImportRequest;
 import io.querator.client.message.StorageItemsListRequest;
-import io.querator.service.NodeService;
 import io.querator.service.browse.ItemReader;
+import io.querator.service.wiring.NodeService;
 
 /// Registers the calls that list, search, import, run and delete stored items.
 public final class ItemCalls {

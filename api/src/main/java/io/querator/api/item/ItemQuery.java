@@ -19,7 +19,7 @@ import io.querator.queue.cron.RunItems;
 import io.querator.service.browse.ItemReader;
 import io.querator.service.browse.KeptSelection;
 import io.querator.service.browse.ListedItem;
-import io.querator.service.stats.PartitionReport;
+import io.querator.service.routing.PartitionReport;
 import io.querator.storage.Micros;
 import io.querator.storage.PartitionKey;
 import io.querator.storage.catalog.NamePattern;

@@ -8,8 +8,8 @@ import io.querator.api.plan.PlanHandler;
 import io.querator.api.quota.Quotas;
 import io.querator.api.route.Routes;
 import io.querator.client.Call;
-import io.querator.service.NodeService;
 import io.querator.service.catalog.QueueDefinitions;
+import io.querator.service.wiring.NodeService;
 import java.time.Duration;
 
 /// Registers the calls about whole queues.

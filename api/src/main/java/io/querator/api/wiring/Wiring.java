@@ -35,7 +35,7 @@ import io.querator.api.schedule.ScheduleHandlers;
 import io.querator.api.work.WorkCalls;
 import io.querator.client.Call;
 import io.querator.queue.budget.MemoryPool;
-import io.querator.service.NodeService;
+import io.querator.service.wiring.NodeService;
 import java.util.List;
 
 /// Creates the handlers of all calls, and passes each group of handlers what it uses.

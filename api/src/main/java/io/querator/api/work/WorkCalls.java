@@ -23,7 +23,7 @@ import io.querator.client.message.QueueExtendRequest;
 import io.querator.client.message.QueueReleaseRequest;
 import io.querator.client.message.QueueRetryRequest;
 import io.querator.client.message.QueueSplitRequest;
-import io.querator.service.NodeService;
+import io.querator.service.wiring.NodeService;
 import java.time.InstantSource;
 import java.util.List;
 import java.util.function.BiConsumer;

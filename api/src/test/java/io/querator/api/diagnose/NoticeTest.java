@@ -6,7 +6,7 @@ import io.querator.api.diagnose.Notice.Subject;
 import io.querator.queue.PendingWork;
 import io.querator.queue.RetryCounts;
 import io.querator.queue.chain.ChainStats;
-import io.querator.service.stats.PartitionReport;
+import io.querator.service.routing.PartitionReport;
 import io.querator.service.stats.QueueStats;
 import io.querator.service.stats.RecentWork;
 import io.querator.service.stats.RecentWork.Kind;

@@ -9,7 +9,7 @@ import io.querator.queue.RetryCounts;
 import io.querator.queue.chain.ChainStats;
 import io.querator.queue.inspect.ItemLocation;
 import io.querator.queue.inspect.LeaseHolder;
-import io.querator.service.stats.PartitionReport;
+import io.querator.service.routing.PartitionReport;
 import io.querator.service.stats.QueueStats;
 import io.querator.service.stats.RecentWork;
 import io.querator.service.stats.RecentWork.Kind;

@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.querator.api.Refusals;
 import io.querator.client.RefusalCode;
 import io.querator.queue.Outcome.Reason;
-import io.querator.service.stats.ClusterStats.Supply;
+import io.querator.service.clusterstats.ClusterStats.Supply;
 import java.util.Optional;
 import java.util.Set;
 import org.junit.jupiter.api.Test;

@@ -5,7 +5,7 @@ import io.querator.node.check.Comparison.Verdict;
 import io.querator.node.check.IdentityStatus.Confirmed;
 import io.querator.node.check.IdentityStatus.Mismatch;
 import io.querator.node.peer.message.Wire;
-import io.querator.service.stats.Finding;
+import io.querator.service.finding.Finding;
 import io.querator.storage.Markers;
 import io.querator.storage.Markers.Marker;
 import io.querator.storage.StorageException;

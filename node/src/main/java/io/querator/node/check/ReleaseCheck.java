@@ -1,8 +1,8 @@
 package io.querator.node.check;
 
 import io.querator.cluster.NodeId;
+import io.querator.service.finding.Finding;
 import io.querator.service.ownership.TooOldNodes;
-import io.querator.service.stats.Finding;
 import io.querator.storage.alarm.Sleep;
 import java.time.Duration;
 import java.util.List;

@@ -1,7 +1,7 @@
 package io.querator.node.check;
 
 import io.querator.cluster.NodeId;
-import io.querator.service.stats.Finding;
+import io.querator.service.finding.Finding;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;

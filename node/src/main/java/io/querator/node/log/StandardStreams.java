@@ -1,6 +1,6 @@
 package io.querator.node.log;
 
-import io.querator.service.stats.Finding;
+import io.querator.service.finding.Finding;
 import java.io.FileDescriptor;
 import java.io.FileOutputStream;
 import java.io.PrintStream;

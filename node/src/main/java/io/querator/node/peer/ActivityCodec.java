@@ -1,11 +1,11 @@
 package io.querator.node.peer;
 
 import io.querator.node.peer.message.Wire;
-import io.querator.service.stats.QueueActivity;
-import io.querator.service.stats.StorageTrouble;
+import io.querator.service.clusterstats.QueueActivity;
 import io.querator.service.stats.WorkHistory;
 import io.querator.service.stats.WorkHistory.Point;
 import io.querator.service.stats.WorkHistory.Reach;
+import io.querator.service.storage.StorageTrouble;
 import java.time.Duration;
 
 /// Converts queue activity and storage problems to and from the messages of `peer.proto`.

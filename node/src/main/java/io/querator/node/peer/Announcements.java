@@ -3,7 +3,7 @@ package io.querator.node.peer;
 import io.querator.cluster.NodeId;
 import io.querator.cluster.link.PeerException;
 import io.querator.node.peer.message.Wire;
-import io.querator.service.Backoff;
+import io.querator.service.thread.Backoff;
 import io.querator.storage.alarm.Sleep;
 import java.time.Duration;
 import java.time.Instant;

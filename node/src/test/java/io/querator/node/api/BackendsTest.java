@@ -8,7 +8,7 @@ import io.querator.client.message.StorageBackendsUpdateRequest;
 import io.querator.cluster.Release;
 import io.querator.node.api.TestNode.Answer;
 import io.querator.service.ServiceSettings;
-import io.querator.service.Storage;
+import io.querator.service.storage.Storage;
 import io.querator.storage.memory.MemoryCatalogue;
 import io.querator.storage.memory.MemoryPartitionStore;
 import java.time.Duration;

@@ -3,7 +3,7 @@ package io.querator.node.api;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.querator.service.ServiceSettings;
-import io.querator.service.Storage;
+import io.querator.service.storage.Storage;
 import io.querator.storage.Faults;
 import io.querator.storage.FaultyPartitionStore;
 import io.querator.storage.memory.MemoryCatalogue;

@@ -13,7 +13,7 @@ import io.querator.api.quota.Quotas;
 import io.querator.api.route.Forwarding;
 import io.querator.api.wiring.Wiring;
 import io.querator.cluster.NodeId;
-import io.querator.service.NodeService;
+import io.querator.service.wiring.NodeService;
 import io.querator.storage.memory.MemoryAccessLog;
 import java.time.InstantSource;
 import java.util.List;

@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import io.querator.service.ServiceSettings;
-import io.querator.service.Storage;
+import io.querator.service.storage.Storage;
 import io.querator.storage.PartitionStore;
 import io.querator.storage.memory.MemoryCatalogue;
 import io.querator.storage.memory.MemoryPartitionStore;

@@ -5,8 +5,8 @@ import static org.awaitility.Awaitility.await;
 
 import io.querator.service.GatedCatalogue;
 import io.querator.service.ServiceSettings;
-import io.querator.service.Storage;
 import io.querator.service.Switch;
+import io.querator.service.storage.Storage;
 import io.querator.storage.FaultyPartitionStore;
 import io.querator.storage.PartitionStore;
 import io.querator.storage.catalog.Catalogue;

@@ -6,7 +6,7 @@ import static org.awaitility.Awaitility.await;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.querator.service.ServiceSettings;
-import io.querator.service.Storage;
+import io.querator.service.storage.Storage;
 import io.querator.storage.Batch;
 import io.querator.storage.PartitionStore;
 import io.querator.storage.memory.MemoryCatalogue;

@@ -5,7 +5,7 @@ import static org.awaitility.Awaitility.await;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.querator.service.ServiceSettings;
-import io.querator.service.Storage;
+import io.querator.service.storage.Storage;
 import io.querator.storage.Faults;
 import io.querator.storage.Faults.CommitFault;
 import io.querator.storage.FaultyPartitionStore;

@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.querator.cluster.NodeId;
 import io.querator.cluster.link.PeerException;
 import io.querator.node.peer.message.Wire;
-import io.querator.service.stats.Finding;
+import io.querator.service.finding.Finding;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;

@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.querator.node.peer.message.Wire;
 import io.querator.queue.PendingWork;
-import io.querator.service.stats.PartitionReport;
+import io.querator.service.routing.PartitionReport;
 import io.querator.service.stats.QueueStats;
 import org.junit.jupiter.api.Test;
 

@@ -3,10 +3,10 @@ package io.querator.service.catalog;
 import static io.querator.service.catalog.QueueUpdater.all;
 
 import io.querator.cluster.NodeId;
-import io.querator.service.Backoff;
 import io.querator.service.Queues;
 import io.querator.service.ServedQueue;
-import io.querator.service.ServiceThread;
+import io.querator.service.thread.Backoff;
+import io.querator.service.thread.ServiceThread;
 import io.querator.storage.StorageException;
 import io.querator.storage.catalog.Catalogue;
 import io.querator.storage.catalog.PartitionRecord;

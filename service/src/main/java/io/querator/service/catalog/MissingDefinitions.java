@@ -2,9 +2,9 @@ package io.querator.service.catalog;
 
 import io.querator.service.Queues;
 import io.querator.service.ServedQueue;
-import io.querator.service.Storage;
-import io.querator.service.Storages;
-import io.querator.service.stats.Finding;
+import io.querator.service.finding.Finding;
+import io.querator.service.storage.Storage;
+import io.querator.service.storage.Storages;
 import io.querator.storage.PartitionKey;
 import io.querator.storage.StorageException;
 import io.querator.storage.catalog.PartitionRecord;

@@ -1,6 +1,6 @@
 package io.querator.service.catalog;
 
-import io.querator.service.Storage;
+import io.querator.service.storage.Storage;
 import io.querator.storage.PartitionKey;
 import io.querator.storage.StorageException;
 import io.querator.storage.catalog.Catalogue;

@@ -1,9 +1,9 @@
 package io.querator.service.catalog;
 
-import io.querator.service.Backoff;
-import io.querator.service.ServiceThread;
-import io.querator.service.Storage;
-import io.querator.service.Storages;
+import io.querator.service.storage.Storage;
+import io.querator.service.storage.Storages;
+import io.querator.service.thread.Backoff;
+import io.querator.service.thread.ServiceThread;
 import io.querator.storage.Claim;
 import io.querator.storage.Epoch;
 import io.querator.storage.Micros;

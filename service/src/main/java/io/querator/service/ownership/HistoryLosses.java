@@ -1,7 +1,7 @@
 package io.querator.service.ownership;
 
 import io.querator.service.QueuePartition;
-import io.querator.service.stats.StorageTrouble;
+import io.querator.service.storage.StorageTrouble;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;

@@ -1,8 +1,8 @@
 package io.querator.service.ownership;
 
-import io.querator.service.Backoff;
 import io.querator.service.ServedQueue;
 import io.querator.service.routing.PartitionSlot;
+import io.querator.service.thread.Backoff;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;

@@ -2,8 +2,8 @@ package io.querator.service.ownership;
 
 import io.querator.service.Queues;
 import io.querator.service.ServedQueue;
-import io.querator.service.ServiceThread;
 import io.querator.service.routing.PartitionSlot;
+import io.querator.service.thread.ServiceThread;
 import io.querator.storage.PartitionKey;
 import java.time.Duration;
 import java.time.Instant;

@@ -2,13 +2,13 @@ package io.querator.service.relocation;
 
 import io.querator.service.Queues;
 import io.querator.service.ServedQueue;
-import io.querator.service.Storages;
 import io.querator.service.catalog.CatalogueFollower;
 import io.querator.service.catalog.DefinitionResult;
 import io.querator.service.catalog.PartitionRecords;
 import io.querator.service.catalog.PartitionRecords.Result;
 import io.querator.service.catalog.StorageSpread;
 import io.querator.service.relocation.RebalancePlan.Move;
+import io.querator.service.storage.Storages;
 import io.querator.storage.PartitionKey;
 import io.querator.storage.StorageException;
 import io.querator.storage.catalog.Catalogue;

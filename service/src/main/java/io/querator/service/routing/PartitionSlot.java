@@ -14,7 +14,6 @@ import io.querator.queue.PartitionStats.Status;
 import io.querator.queue.PendingWork;
 import io.querator.queue.Produced;
 import io.querator.queue.TransferCommand;
-import io.querator.service.stats.PartitionReport;
 import io.querator.storage.Epoch;
 import io.querator.storage.Micros;
 import io.querator.storage.PartitionKey;
@@ -44,7 +43,8 @@ import org.jspecify.annotations.Nullable;
 /// - `Opening`: it is being opened or is changing owners. Calls wait until their deadline.
 /// - `Down`: it could not be opened, or has been closed. Calls are rejected.
 ///
-/// Any thread may call a slot, but only the [io.querator.service.ServiceThread] changes its state.
+/// Any thread may call a slot, but only the [io.querator.service.thread.ServiceThread] changes its
+/// state.
 public final class PartitionSlot {
   private final String queue;
   private final PartitionKey key;

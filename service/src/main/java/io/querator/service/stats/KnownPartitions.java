@@ -3,6 +3,7 @@ package io.querator.service.stats;
 import io.querator.queue.PendingWork;
 import io.querator.queue.RetryCounts;
 import io.querator.queue.chain.ChainStats;
+import io.querator.service.routing.PartitionReport;
 import java.util.List;
 
 /// The reports of a queue's partitions, and their totals. [PartitionReport] describes the fields.

@@ -1,6 +1,7 @@
 package io.querator.service.stats;
 
 import io.querator.queue.waiting.WaitingRoom;
+import io.querator.service.routing.PartitionReport;
 import io.querator.service.routing.PartitionSlot;
 import io.querator.storage.Micros;
 import java.time.InstantSource;

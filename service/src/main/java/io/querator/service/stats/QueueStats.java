@@ -5,6 +5,7 @@ import static java.util.Objects.requireNonNull;
 import io.querator.queue.PendingWork;
 import io.querator.queue.RetryCounts;
 import io.querator.queue.chain.ChainStats;
+import io.querator.service.routing.PartitionReport;
 import java.util.Collection;
 import java.util.HashSet;
 import java.util.List;
@@ -56,7 +57,7 @@ public record QueueStats(
   }
 
   /// Merges the statistics that several nodes have reported for the named queue.
-  static QueueStats merged(String queue, Collection<QueueStats> parts) {
+  public static QueueStats merged(String queue, Collection<QueueStats> parts) {
     if (parts.size() == 1) {
       return parts.iterator().next();
     }
@@ -82,7 +83,7 @@ public record QueueStats(
   }
 
   /// Returns whether these statistics would add nothing to those of other nodes.
-  boolean isEmpty() {
+  public boolean isEmpty() {
     return partitions().isEmpty() && leaseCalls == 0 && consumers.isEmpty() && recent.isNone();
   }
 

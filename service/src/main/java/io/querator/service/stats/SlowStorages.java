@@ -1,6 +1,7 @@
 package io.querator.service.stats;
 
 import io.querator.queue.CommitTimes;
+import io.querator.service.storage.StorageTrouble;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
@@ -8,7 +9,8 @@ import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 
 /// Detects storages whose commits are persistently slow. Only the
-/// [io.querator.service.ServiceThread] may use it, except that any thread may call [#troubles].
+/// [io.querator.service.thread.ServiceThread] may use it, except that any thread may call
+/// [#troubles].
 public final class SlowStorages {
   /// A step is slow if its mean commit time reaches this. A healthy database is a hundred times
   /// faster.

@@ -14,7 +14,7 @@ import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /// Samples the counters of one queue's partitions on this node, and keeps their recent history.
-/// Only the [io.querator.service.ServiceThread] may use it, except that any thread may call
+/// Only the [io.querator.service.thread.ServiceThread] may use it, except that any thread may call
 /// [#recent] and [#histories].
 ///
 /// It uses 1.2 kB for a queue that was active in the last five minutes, plus the queue's

@@ -24,7 +24,7 @@ public record WorkHistories(WorkHistory minutes, WorkHistory hours, Point begun,
         : new WorkHistories(recent, hours.next(begun, Reach.SIX_HOURS), step, present);
   }
 
-  WorkHistory of(Reach reach) {
+  public WorkHistory of(Reach reach) {
     return switch (reach) {
       case FIVE_MINUTES -> minutes;
       case SIX_HOURS -> hours;

@@ -109,7 +109,7 @@ public final class WorkHistory {
   }
 
   /// Combines this history with another node's history, which must end with the same step.
-  WorkHistory and(WorkHistory other) {
+  public WorkHistory and(WorkHistory other) {
     return of(
         IntStream.range(-Math.max(size(), other.size()), 0)
             .mapToObj(back -> point(size() + back).and(other.point(other.size() + back)))

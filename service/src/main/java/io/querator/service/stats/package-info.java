@@ -1,4 +1,4 @@
-/// Statistics of queues, partitions and storages, for this node and for the cluster.
+/// The statistics that this node keeps about each queue and its partitions.
 ///
 /// Read [QueueStats] first.
 @NullMarked

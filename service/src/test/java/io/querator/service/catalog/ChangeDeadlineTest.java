@@ -3,8 +3,8 @@ package io.querator.service.catalog;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.querator.cluster.NodeId;
-import io.querator.service.Storage;
 import io.querator.service.TestService;
+import io.querator.service.storage.Storage;
 import io.querator.storage.Micros;
 import io.querator.storage.PartitionStore;
 import io.querator.storage.memory.MemoryCatalogue;

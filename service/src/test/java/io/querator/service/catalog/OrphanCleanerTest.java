@@ -3,8 +3,8 @@ package io.querator.service.catalog;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import io.querator.service.Storage;
 import io.querator.service.TestService;
+import io.querator.service.storage.Storage;
 import io.querator.storage.PartitionKey;
 import io.querator.storage.catalog.QueueRecord;
 import io.querator.storage.memory.MemoryCatalogue;

@@ -2,10 +2,10 @@ package io.querator.service.catalog;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.querator.service.ServiceThread;
-import io.querator.service.Storage;
-import io.querator.service.Storages;
 import io.querator.service.TestService;
+import io.querator.service.storage.Storage;
+import io.querator.service.storage.Storages;
+import io.querator.service.thread.ServiceThread;
 import io.querator.storage.Claim;
 import io.querator.storage.Epoch;
 import io.querator.storage.PartitionKey;

@@ -4,10 +4,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import io.querator.queue.Outcome;
-import io.querator.service.Backoff;
 import io.querator.service.ServedQueue;
 import io.querator.service.TestService;
 import io.querator.service.routing.PartitionSlot;
+import io.querator.service.thread.Backoff;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;

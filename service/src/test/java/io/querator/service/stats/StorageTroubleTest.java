@@ -5,9 +5,12 @@ import static org.assertj.core.api.Assertions.tuple;
 import static org.awaitility.Awaitility.await;
 
 import io.querator.queue.CommitTimes;
-import io.querator.service.ServiceThread;
-import io.querator.service.Storages;
 import io.querator.service.TestService;
+import io.querator.service.storage.ClockWatch;
+import io.querator.service.storage.StorageHeartbeats;
+import io.querator.service.storage.StorageTrouble;
+import io.querator.service.storage.Storages;
+import io.querator.service.thread.ServiceThread;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;

@@ -10,7 +10,7 @@ import io.querator.cli.shell.Shell;
 import io.querator.node.Node;
 import io.querator.node.config.CommandLine;
 import io.querator.node.config.SettingsReader;
-import io.querator.service.NodeService;
+import io.querator.service.wiring.NodeService;
 import io.querator.storage.Async;
 import io.querator.storage.Parallel;
 import io.querator.storage.TestDirectories;

@@ -20,7 +20,7 @@ final class Rules {
   private static final String HOOKS = KERNEL + "JdkHooks";
   private static final String FUTURE = "java/util/concurrent/CompletableFuture";
   private static final String METERS = "io/micrometer/core/instrument/binder/";
-  private static final String PROCESSORS = "io/querator/service/stats/Processors";
+  private static final String PROCESSORS = "io/querator/service/ownership/Processors";
   private static final String KRYO = "com/esotericsoftware/kryo/util/";
 
   /// Calls that go to a static method of the same name in another class.
