@@ -2,10 +2,10 @@ package io.querator.queue;
 
 import static java.util.Objects.requireNonNull;
 
-import io.querator.queue.flow.affinity.Admission;
-import io.querator.queue.flow.affinity.Layout;
-import io.querator.queue.flow.affinity.Presence;
-import io.querator.queue.flow.dedup.Unique;
+import io.querator.queue.model.Admission;
+import io.querator.queue.model.Layout;
+import io.querator.queue.model.Presence;
+import io.querator.queue.model.Unique;
 import io.querator.storage.item.AffinityKey;
 import io.querator.storage.item.ItemContent;
 import io.querator.storage.item.ItemHead;

@@ -1,7 +1,5 @@
 package io.querator.queue;
 
-import io.querator.queue.cron.CronRequest;
-
 /// A request that a partition loop executes in a turn; see [Partition#call]. `R` is the type of the
 /// result in [Outcome.Done]. Times are microseconds since 1970.
 ///

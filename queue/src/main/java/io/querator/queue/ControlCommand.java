@@ -2,7 +2,6 @@ package io.querator.queue;
 
 import static java.util.Objects.requireNonNull;
 
-import io.querator.queue.cron.CronRequest;
 import io.querator.queue.flow.limit.PartAnswer;
 import io.querator.queue.flow.limit.PartChange;
 

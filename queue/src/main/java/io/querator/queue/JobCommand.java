@@ -1,8 +1,6 @@
 package io.querator.queue;
 
-import io.querator.queue.cancel.CancelResult;
-import io.querator.queue.checkpoint.CheckpointRequest;
-import io.querator.queue.suspend.BlockedJoins;
+import io.querator.queue.model.BlockedJoins;
 import io.querator.storage.state.JoinRecord;
 import io.querator.storage.state.PartReport;
 import io.querator.storage.state.cancel.CancelScope;

@@ -2,9 +2,6 @@ package io.querator.queue;
 
 import static java.util.Objects.requireNonNull;
 
-import io.querator.queue.chain.Completion;
-import io.querator.queue.chain.SplitRequest;
-import io.querator.queue.checkpoint.CheckpointRequest;
 import io.querator.queue.waiting.LeaseAnswer;
 import io.querator.queue.waiting.Waiter;
 import java.util.List;

@@ -3,10 +3,10 @@ package io.querator.queue;
 import static java.util.Objects.requireNonNull;
 
 import io.querator.queue.budget.MemoryPools;
-import io.querator.queue.cron.RunTargets;
 import io.querator.queue.memory.LeaseBudget;
 import io.querator.queue.memory.MemoryBudget;
 import io.querator.queue.memory.Trail;
+import io.querator.queue.time.DatabaseClocks;
 import io.querator.queue.transfer.TransferTargets;
 import java.time.InstantSource;
 import java.util.concurrent.Executor;

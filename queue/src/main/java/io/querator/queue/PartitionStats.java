@@ -2,8 +2,8 @@ package io.querator.queue;
 
 import static java.util.Objects.requireNonNull;
 
-import io.querator.queue.chain.ChainStats;
 import io.querator.queue.flow.FlowStats;
+import io.querator.queue.model.ChainStats;
 import io.querator.storage.item.Subqueue;
 import org.jspecify.annotations.Nullable;
 

@@ -2,9 +2,9 @@ package io.querator.queue;
 
 import static java.util.Objects.requireNonNull;
 
-import io.querator.queue.flow.affinity.Admission;
-import io.querator.queue.transfer.Transfer;
-import io.querator.queue.transfer.TransferItem;
+import io.querator.queue.model.Admission;
+import io.querator.queue.model.Transfer;
+import io.querator.queue.model.TransferItem;
 import io.querator.storage.PartitionKey;
 import io.querator.storage.state.BatchDecision;
 import io.querator.storage.state.BatchId;

@@ -1,7 +1,8 @@
 /// The logic of produce, lease, complete and retry. This module is a library on top of
 /// [io.querator.storage.PartitionStore], without HTTP or database code.
 ///
-/// This package has the types that other modules use. Read [Partition] and [Command] first.
+/// This package has the types that other modules use, including the arguments and results of
+/// commands. Read [Partition] and [Command] first.
 @NullMarked
 package io.querator.queue;
 

@@ -3,11 +3,8 @@ package io.querator.queue;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.querator.queue.chain.Completion;
-import io.querator.queue.chain.FollowUp;
-import io.querator.queue.chain.SplitRequest;
-import io.querator.queue.flow.dedup.Unique;
-import io.querator.queue.transfer.TransferTarget;
+import io.querator.queue.model.TransferTarget;
+import io.querator.queue.model.Unique;
 import io.querator.queue.transfer.legacy.LegacyTransfers.Delivery;
 import io.querator.storage.Micros;
 import io.querator.storage.PartitionKey;

@@ -2,9 +2,6 @@ package io.querator.queue;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.querator.queue.chain.SplitRequest;
-import io.querator.queue.checkpoint.CheckpointRequest;
-import io.querator.queue.checkpoint.WriteResult;
 import io.querator.storage.PartitionStore;
 import io.querator.storage.catalog.KeepRule;
 import io.querator.storage.state.JobFormatMark;

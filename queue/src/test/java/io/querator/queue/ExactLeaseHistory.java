@@ -4,8 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.querator.queue.AddCommand.NewItem;
 import io.querator.queue.flow.GroupHeadMarker;
-import io.querator.queue.flow.dedup.Unique;
 import io.querator.queue.loop.Submission;
+import io.querator.queue.model.Unique;
 import io.querator.queue.waiting.Waiter;
 import io.querator.storage.Faults.CommitFault;
 import io.querator.storage.Micros;

@@ -7,7 +7,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.querator.queue.LeaseCommand.Complete;
 import io.querator.queue.LeaseCommand.Extend;
 import io.querator.queue.LeaseCommand.Extended;
-import io.querator.queue.flow.dedup.Unique;
+import io.querator.queue.model.Unique;
 import io.querator.storage.Micros;
 import io.querator.storage.catalog.QueueDefinition.Flow;
 import io.querator.storage.item.FirstTimes;

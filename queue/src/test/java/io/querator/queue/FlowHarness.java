@@ -3,7 +3,7 @@ package io.querator.queue;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.querator.queue.AddCommand.NewItem;
-import io.querator.queue.flow.dedup.Unique;
+import io.querator.queue.model.Unique;
 import io.querator.storage.Micros;
 import io.querator.storage.catalog.FlowLimit;
 import io.querator.storage.catalog.QueueDefinition.Flow;

@@ -4,12 +4,9 @@ import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.querator.queue.chain.ChainReader;
-import io.querator.queue.chain.Completion;
-import io.querator.queue.chain.FollowUp;
-import io.querator.queue.chain.SplitRequest;
-import io.querator.queue.transfer.Transfer;
-import io.querator.queue.transfer.TransferItem;
-import io.querator.queue.transfer.TransferTarget;
+import io.querator.queue.model.Transfer;
+import io.querator.queue.model.TransferItem;
+import io.querator.queue.model.TransferTarget;
 import io.querator.queue.transfer.legacy.LegacyTransfers.Delivery;
 import io.querator.storage.Batch;
 import io.querator.storage.PartitionKey;

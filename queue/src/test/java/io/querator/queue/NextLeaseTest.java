@@ -9,7 +9,7 @@ import io.querator.queue.AddCommand.Produce;
 import io.querator.queue.LeaseCommand.Retry;
 import io.querator.queue.LeaseCommand.RetryItem;
 import io.querator.queue.TransferCommand.LegacyTakeDead;
-import io.querator.queue.transfer.TransferItem;
+import io.querator.queue.model.TransferItem;
 import io.querator.queue.waiting.Waiter;
 import io.querator.storage.Micros;
 import java.time.Duration;

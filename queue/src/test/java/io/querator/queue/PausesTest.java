@@ -4,8 +4,8 @@ import static io.querator.queue.FlowHarness.EXPIRY;
 import static io.querator.queue.FlowHarness.ids;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.querator.queue.flow.dedup.Unique;
 import io.querator.queue.flow.limit.LimitScope;
+import io.querator.queue.model.Unique;
 import io.querator.storage.Micros;
 import io.querator.storage.catalog.FlowLimit;
 import io.querator.storage.catalog.KeepRule;

@@ -2,6 +2,7 @@ package io.querator.queue;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.querator.queue.CheckpointRequest.Write;
 import io.querator.queue.JobCommand.Checkpoints;
 import io.querator.queue.LeaseCommand.CheckLeases;
 import io.querator.queue.LeaseCommand.Complete;
@@ -9,7 +10,6 @@ import io.querator.queue.LeaseCommand.Extend;
 import io.querator.queue.LeaseCommand.Release;
 import io.querator.queue.LeaseCommand.Retry;
 import io.querator.queue.LeaseCommand.RetryItem;
-import io.querator.queue.checkpoint.CheckpointRequest.Write;
 import io.querator.storage.BatchBuilder;
 import io.querator.storage.TurnToken;
 import io.querator.storage.state.checkpoint.CheckpointRecord;

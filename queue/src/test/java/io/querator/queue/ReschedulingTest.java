@@ -2,7 +2,7 @@ package io.querator.queue;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.querator.queue.flow.dedup.Unique;
+import io.querator.queue.model.Unique;
 import io.querator.storage.Micros;
 import io.querator.storage.catalog.QueueDefinition.Flow;
 import java.time.Duration;

@@ -2,10 +2,9 @@ package io.querator.queue;
 
 import static java.util.Objects.requireNonNull;
 
-import io.querator.queue.cron.CronRun;
-import io.querator.queue.transfer.Transfer;
-import io.querator.queue.transfer.TransferItem;
-import io.querator.queue.transfer.TransferTarget;
+import io.querator.queue.model.Transfer;
+import io.querator.queue.model.TransferItem;
+import io.querator.queue.model.TransferTarget;
 import io.querator.queue.transfer.TransferTargets;
 import io.querator.queue.transfer.legacy.LegacyArrivals;
 import io.querator.queue.transfer.legacy.LegacyTransfers;

@@ -1,6 +1,5 @@
 package io.querator.service;
 
-import io.querator.queue.DatabaseClocks;
 import io.querator.queue.Partition;
 import io.querator.queue.PartitionContext;
 import io.querator.queue.PartitionLimits;
@@ -8,6 +7,7 @@ import io.querator.queue.QueueSettings;
 import io.querator.queue.TurnObserver;
 import io.querator.queue.memory.LeaseBudget;
 import io.querator.queue.memory.MemoryBudget;
+import io.querator.queue.time.DatabaseClocks;
 import io.querator.queue.time.NodeClock;
 import io.querator.queue.waiting.WaitingRoom;
 import io.querator.service.routing.PartitionRouter;

@@ -23,7 +23,7 @@ import io.querator.client.message.QueueCheckpointBatchResponse;
 import io.querator.client.message.QueueCheckpointRequest;
 import io.querator.queue.Command;
 import io.querator.queue.Outcome;
-import io.querator.queue.checkpoint.WriteResult;
+import io.querator.queue.WriteResult;
 import io.querator.service.ServedQueue;
 import io.querator.service.routing.PartitionSlot;
 import io.querator.storage.state.checkpoint.CheckpointRecord;

@@ -1,7 +1,7 @@
 package io.querator.api.diagnose;
 
 import io.querator.client.message.QueueReason;
-import io.querator.queue.chain.ChainStats;
+import io.querator.queue.model.ChainStats;
 import io.querator.service.Queues;
 import io.querator.service.ServedQueue;
 import java.util.ArrayList;

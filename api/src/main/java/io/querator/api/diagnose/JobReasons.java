@@ -6,7 +6,7 @@ import io.querator.client.message.ItemEvent;
 import io.querator.client.message.QueueReason;
 import io.querator.client.message.StorageItem;
 import io.querator.queue.InspectCommand;
-import io.querator.queue.suspend.Suspension;
+import io.querator.queue.model.Suspension;
 import io.querator.service.browse.ListedItem;
 import io.querator.storage.Micros;
 import io.querator.storage.item.ItemChain;

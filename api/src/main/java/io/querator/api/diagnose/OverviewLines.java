@@ -4,7 +4,7 @@ import io.querator.api.diagnose.Notice.Subject;
 import io.querator.api.queue.QueueInfos;
 import io.querator.client.message.ExclusiveCounts;
 import io.querator.client.message.QueueOverview;
-import io.querator.queue.suspend.SuspendedStats;
+import io.querator.queue.model.SuspendedStats;
 import io.querator.service.Queues;
 import io.querator.service.ServedQueue;
 import io.querator.service.routing.PartitionReport;

@@ -6,7 +6,7 @@ import io.querator.client.message.QueueHolder;
 import io.querator.client.message.QueuePartition;
 import io.querator.cluster.NodeId;
 import io.querator.queue.inspect.LeaseHolder;
-import io.querator.queue.suspend.SuspendedCounts;
+import io.querator.queue.model.SuspendedCounts;
 import io.querator.service.ServedQueue;
 import io.querator.service.routing.PartitionReport;
 import io.querator.service.routing.PartitionRouter;

@@ -5,7 +5,7 @@ import static java.util.stream.Collectors.groupingBy;
 import io.querator.api.diagnose.QueueCondition.Unserved;
 import io.querator.client.message.QueueReason;
 import io.querator.queue.inspect.LeaseHolder;
-import io.querator.queue.suspend.SuspendedStats;
+import io.querator.queue.model.SuspendedStats;
 import io.querator.service.routing.PartitionReport;
 import io.querator.service.stats.QueueStats;
 import io.querator.service.stats.RecentWork;

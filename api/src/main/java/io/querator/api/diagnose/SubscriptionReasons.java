@@ -5,7 +5,7 @@ import static java.util.Objects.requireNonNull;
 import io.querator.api.queue.SubscriptionWarnings;
 import io.querator.client.message.QueueExplainResponse;
 import io.querator.client.message.QueueReason;
-import io.querator.queue.chain.ChainStats;
+import io.querator.queue.model.ChainStats;
 import io.querator.service.Queues;
 import io.querator.service.ServedQueue;
 import io.querator.storage.Micros;

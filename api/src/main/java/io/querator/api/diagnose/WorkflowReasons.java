@@ -1,10 +1,10 @@
 package io.querator.api.diagnose;
 
 import io.querator.client.message.QueueReason;
-import io.querator.queue.suspend.BlockedJoins;
-import io.querator.queue.suspend.SuspendedCounts;
-import io.querator.queue.suspend.SuspendedStats;
-import io.querator.queue.suspend.Suspension;
+import io.querator.queue.model.BlockedJoins;
+import io.querator.queue.model.SuspendedCounts;
+import io.querator.queue.model.SuspendedStats;
+import io.querator.queue.model.Suspension;
 import io.querator.service.join.Obstacle;
 import java.util.ArrayList;
 import java.util.List;

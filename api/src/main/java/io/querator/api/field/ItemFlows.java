@@ -5,7 +5,7 @@ import io.querator.api.Texts;
 import io.querator.client.Limits;
 import io.querator.client.message.QueueProduceItem;
 import io.querator.client.message.StorageItem;
-import io.querator.queue.flow.dedup.Unique;
+import io.querator.queue.model.Unique;
 import io.querator.storage.Micros;
 import io.querator.storage.item.ItemFlow;
 import java.time.Duration;

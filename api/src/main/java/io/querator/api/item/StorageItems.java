@@ -13,7 +13,7 @@ import io.querator.client.push.PushHeaders;
 import io.querator.queue.InspectCommand.LeaseState;
 import io.querator.queue.budget.MemoryPool;
 import io.querator.queue.budget.Reservation;
-import io.querator.queue.suspend.Suspension;
+import io.querator.queue.model.Suspension;
 import io.querator.service.browse.ListedItem;
 import io.querator.storage.item.ItemChain;
 import io.querator.storage.item.ItemExtra;

@@ -18,7 +18,7 @@ import io.querator.queue.Partition;
 import io.querator.queue.budget.MemoryPool;
 import io.querator.queue.budget.Reservation;
 import io.querator.queue.chain.ChainReader;
-import io.querator.queue.suspend.Suspension;
+import io.querator.queue.model.Suspension;
 import io.querator.service.ServedQueue;
 import io.querator.service.browse.ItemReader;
 import io.querator.service.browse.ListedItem;

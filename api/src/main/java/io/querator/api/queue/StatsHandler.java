@@ -10,7 +10,7 @@ import io.querator.client.message.QueuePartitionStats;
 import io.querator.client.message.QueueStatsRequest;
 import io.querator.client.message.QueueStatsResponse;
 import io.querator.queue.PartitionStats;
-import io.querator.queue.suspend.SuspendedCounts;
+import io.querator.queue.model.SuspendedCounts;
 import io.querator.service.ServedQueue;
 import io.querator.service.routing.PartitionSlot;
 import io.querator.storage.catalog.QueueDefinition.Pause;

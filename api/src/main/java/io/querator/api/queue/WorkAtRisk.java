@@ -4,7 +4,7 @@ import io.querator.api.Refusals;
 import io.querator.client.GoDuration;
 import io.querator.queue.Outcome;
 import io.querator.queue.PendingWork;
-import io.querator.queue.chain.ChainStats;
+import io.querator.queue.model.ChainStats;
 import io.querator.service.Queues;
 import io.querator.service.ServedQueue;
 import io.querator.service.clusterstats.ClusterStats;

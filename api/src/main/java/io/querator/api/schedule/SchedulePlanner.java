@@ -11,7 +11,7 @@ import io.querator.client.message.SchedulesListRequest;
 import io.querator.client.message.SchedulesListResponse;
 import io.querator.client.push.PushHeaders;
 import io.querator.client.push.SecretHeaders;
-import io.querator.queue.cron.CronRequest;
+import io.querator.queue.CronRequest;
 import io.querator.storage.catalog.QueueRecord;
 import io.querator.storage.state.ScheduleDefinition;
 import java.time.Instant;

@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.querator.api.diagnose.Notice.Subject;
 import io.querator.queue.PendingWork;
 import io.querator.queue.RetryCounts;
-import io.querator.queue.chain.ChainStats;
+import io.querator.queue.model.ChainStats;
 import io.querator.service.routing.PartitionReport;
 import io.querator.service.stats.QueueStats;
 import io.querator.service.stats.RecentWork;

@@ -3,7 +3,7 @@ package io.querator.node.metric;
 import io.querator.node.metric.QueueReading.PartitionReading;
 import io.querator.queue.PartitionStats;
 import io.querator.queue.PendingWork;
-import io.querator.queue.suspend.SuspendedStats;
+import io.querator.queue.model.SuspendedStats;
 import java.util.List;
 
 /// The gauge values of one partition, or their sum over several. Not thread-safe.

@@ -8,7 +8,7 @@ import io.prometheus.metrics.model.snapshots.Labels;
 import io.prometheus.metrics.model.snapshots.MetricMetadata;
 import io.prometheus.metrics.model.snapshots.MetricSnapshot;
 import io.prometheus.metrics.model.snapshots.MetricSnapshots;
-import io.querator.queue.suspend.SuspendedStats;
+import io.querator.queue.model.SuspendedStats;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.LinkedHashMap;

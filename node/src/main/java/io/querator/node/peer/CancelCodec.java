@@ -1,9 +1,9 @@
 package io.querator.node.peer;
 
 import io.querator.node.peer.message.Wire;
+import io.querator.queue.CancelResult;
 import io.querator.queue.ItemId;
 import io.querator.queue.JobCommand;
-import io.querator.queue.cancel.CancelResult;
 import io.querator.storage.state.cancel.CancelScope;
 import io.querator.storage.state.cancel.Cancellation;
 import java.util.List;

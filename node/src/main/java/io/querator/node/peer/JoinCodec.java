@@ -2,9 +2,9 @@ package io.querator.node.peer;
 
 import io.querator.cluster.WireNumbers;
 import io.querator.node.peer.message.Wire;
-import io.querator.queue.suspend.BlockedJoins;
-import io.querator.queue.suspend.SuspendedCounts;
-import io.querator.queue.suspend.SuspendedStats;
+import io.querator.queue.model.BlockedJoins;
+import io.querator.queue.model.SuspendedCounts;
+import io.querator.queue.model.SuspendedStats;
 import io.querator.service.join.JoinAddress;
 import io.querator.service.join.PartSearch;
 import io.querator.service.join.PartState;

@@ -13,7 +13,7 @@ import io.querator.queue.Outcome.NotExecuted;
 import io.querator.queue.Outcome.Reason;
 import io.querator.queue.Outcome.Refused;
 import io.querator.queue.Outcome.Unknown;
-import io.querator.queue.transfer.TransferItem;
+import io.querator.queue.model.TransferItem;
 import io.querator.queue.waiting.LeaseAnswer;
 import io.querator.service.lease.ForwardedLeases;
 import io.querator.service.lease.LeasePeers.Answer;

@@ -2,9 +2,9 @@ package io.querator.node.peer;
 
 import io.querator.node.peer.message.Wire;
 import io.querator.queue.TransferCommand;
-import io.querator.queue.flow.affinity.Admission;
-import io.querator.queue.transfer.Transfer;
-import io.querator.queue.transfer.TransferTarget;
+import io.querator.queue.model.Admission;
+import io.querator.queue.model.Transfer;
+import io.querator.queue.model.TransferTarget;
 import io.querator.service.routing.Peers.Target;
 import io.querator.storage.PartitionKey;
 import io.querator.storage.state.BatchDecision;

@@ -10,7 +10,7 @@ import io.querator.queue.ItemId;
 import io.querator.queue.Partition;
 import io.querator.queue.budget.Reservation;
 import io.querator.queue.chain.ChainReader;
-import io.querator.queue.suspend.BlockedJoins;
+import io.querator.queue.model.BlockedJoins;
 import io.querator.service.ServedQueue;
 import io.querator.service.join.JoinSurvey;
 import io.querator.service.join.OpenJoin;

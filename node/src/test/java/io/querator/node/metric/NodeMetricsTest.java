@@ -13,7 +13,7 @@ import io.querator.queue.PendingWork;
 import io.querator.queue.RetryCounts;
 import io.querator.queue.budget.Account;
 import io.querator.queue.budget.MemoryPool;
-import io.querator.queue.chain.ChainStats;
+import io.querator.queue.model.ChainStats;
 import io.querator.storage.Micros;
 import io.querator.storage.item.Subqueue;
 import java.lang.management.ManagementFactory;

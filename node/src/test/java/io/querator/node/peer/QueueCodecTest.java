@@ -9,7 +9,7 @@ import io.querator.queue.ItemId;
 import io.querator.queue.LeasedItem;
 import io.querator.queue.Outcome;
 import io.querator.queue.Outcome.Reason;
-import io.querator.queue.transfer.TransferItem;
+import io.querator.queue.model.TransferItem;
 import io.querator.queue.waiting.LeaseAnswer;
 import io.querator.service.lease.LeasePeers.Answer;
 import io.querator.service.lease.LeasePeers.Hinted;

@@ -2,6 +2,7 @@ package io.querator.queue.cancel;
 
 import static java.util.Objects.requireNonNull;
 
+import io.querator.queue.CancelResult;
 import io.querator.queue.ItemId;
 import io.querator.queue.JobCommand;
 import io.querator.queue.memory.PartitionMemory;

@@ -1,7 +1,7 @@
 package io.querator.queue.cancel;
 
 import io.querator.queue.QueueSettings;
-import io.querator.queue.loop.KeySweep;
+import io.querator.queue.turn.KeySweep;
 import io.querator.queue.turn.TurnContext;
 import io.querator.storage.Micros;
 import io.querator.storage.catalog.DeadLetterRule;

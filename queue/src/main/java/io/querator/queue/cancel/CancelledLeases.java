@@ -1,7 +1,7 @@
 package io.querator.queue.cancel;
 
+import io.querator.queue.change.TurnChanges;
 import io.querator.queue.memory.CacheShare;
-import io.querator.queue.turn.TurnChanges;
 import io.querator.storage.state.StateKey;
 import io.querator.storage.state.cancel.CancelMark;
 import java.util.ArrayList;

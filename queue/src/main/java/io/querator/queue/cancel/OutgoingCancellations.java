@@ -1,6 +1,6 @@
 package io.querator.queue.cancel;
 
-import io.querator.queue.turn.TurnChanges;
+import io.querator.queue.change.TurnChanges;
 import io.querator.storage.OpenResult.Opened;
 import io.querator.storage.PartitionStore;
 import io.querator.storage.state.StateEntry;

@@ -2,8 +2,8 @@ package io.querator.queue.cancel;
 
 import static java.util.Objects.requireNonNull;
 
+import io.querator.queue.change.RowCursor;
 import io.querator.queue.memory.PartitionMemory;
-import io.querator.queue.turn.RowCursor;
 import io.querator.queue.turn.TurnContext;
 import io.querator.storage.PartitionStore;
 import io.querator.storage.item.ItemHead;

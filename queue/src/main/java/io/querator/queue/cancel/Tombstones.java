@@ -1,7 +1,7 @@
 package io.querator.queue.cancel;
 
+import io.querator.queue.change.TurnChanges;
 import io.querator.queue.memory.CacheShare;
-import io.querator.queue.turn.TurnChanges;
 import io.querator.storage.item.ItemExtra;
 import io.querator.storage.item.JobRuns;
 import io.querator.storage.state.cancel.Tombstone;

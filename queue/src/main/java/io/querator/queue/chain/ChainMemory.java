@@ -2,14 +2,15 @@ package io.querator.queue.chain;
 
 import io.querator.queue.PendingWork;
 import io.querator.queue.QueueSettings;
+import io.querator.queue.change.ItemTotals;
+import io.querator.queue.change.TurnChanges;
 import io.querator.queue.damage.Damage;
 import io.querator.queue.flow.ParkedJobs;
-import io.querator.queue.loop.ItemTotals;
-import io.querator.queue.loop.KeySweep;
 import io.querator.queue.memory.PartitionMemory;
+import io.querator.queue.model.ChainStats;
 import io.querator.queue.suspend.SuspendedItems;
 import io.querator.queue.transfer.TransferTargets;
-import io.querator.queue.turn.TurnChanges;
+import io.querator.queue.turn.KeySweep;
 import io.querator.storage.OpenResult.Opened;
 import io.querator.storage.PartitionStore;
 import io.querator.storage.item.ChainRows;

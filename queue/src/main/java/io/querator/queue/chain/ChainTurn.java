@@ -5,6 +5,8 @@ import static java.util.Objects.requireNonNull;
 import io.querator.queue.AddCommand;
 import io.querator.queue.Command;
 import io.querator.queue.DropReason;
+import io.querator.queue.FollowUp;
+import io.querator.queue.SplitRequest;
 import io.querator.queue.flow.GroupHolds;
 import io.querator.queue.memory.PartitionMemory;
 import io.querator.queue.transfer.TransferTargets;

@@ -1,10 +1,10 @@
 package io.querator.queue.chain;
 
 import io.querator.queue.budget.MemoryPool;
+import io.querator.queue.model.Transfer;
+import io.querator.queue.model.TransferItem;
+import io.querator.queue.model.TransferTarget;
 import io.querator.queue.transfer.OutgoingTransfers;
-import io.querator.queue.transfer.Transfer;
-import io.querator.queue.transfer.TransferItem;
-import io.querator.queue.transfer.TransferTarget;
 import io.querator.queue.transfer.TransferTargets;
 import io.querator.queue.turn.TurnContext;
 import io.querator.storage.PartitionKey;

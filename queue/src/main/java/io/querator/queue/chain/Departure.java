@@ -2,8 +2,10 @@ package io.querator.queue.chain;
 
 import static java.util.Objects.requireNonNull;
 
+import io.querator.queue.FollowUp;
 import io.querator.queue.ItemId;
 import io.querator.queue.QueueSettings;
+import io.querator.queue.SplitRequest;
 import io.querator.queue.flow.GroupHolds;
 import io.querator.queue.flow.ParkedJobs;
 import io.querator.storage.PartitionKey;

@@ -2,7 +2,9 @@ package io.querator.queue.chain;
 
 import static java.util.Objects.requireNonNull;
 
+import io.querator.queue.FollowUp;
 import io.querator.queue.ItemId;
+import io.querator.queue.SplitRequest;
 import io.querator.queue.budget.MemoryPool;
 import io.querator.queue.memory.PartitionMemory;
 import io.querator.queue.turn.TurnContext;

@@ -2,7 +2,7 @@ package io.querator.queue.chain;
 
 import static java.util.Objects.requireNonNull;
 
-import io.querator.queue.turn.TurnChanges;
+import io.querator.queue.change.TurnChanges;
 import io.querator.queue.turn.TurnContext;
 import io.querator.storage.item.ItemChain;
 import io.querator.storage.item.ItemExtra;

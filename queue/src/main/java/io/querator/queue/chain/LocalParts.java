@@ -1,7 +1,8 @@
 package io.querator.queue.chain;
 
 import io.querator.queue.AddCommand;
-import io.querator.queue.transfer.TransferTarget;
+import io.querator.queue.FollowUp;
+import io.querator.queue.model.TransferTarget;
 import io.querator.queue.transfer.TransferTargets;
 import io.querator.queue.turn.IncomingItems;
 import io.querator.queue.turn.TurnContext;

@@ -1,6 +1,6 @@
 package io.querator.queue.chain;
 
-import io.querator.queue.turn.RowCursor;
+import io.querator.queue.change.RowCursor;
 import io.querator.queue.turn.TurnContext;
 import io.querator.storage.PartitionStore;
 import io.querator.storage.item.ItemHead;

@@ -1,7 +1,7 @@
 package io.querator.queue.chain;
 
 import io.querator.queue.ItemId;
-import io.querator.queue.transfer.TransferItem;
+import io.querator.queue.model.TransferItem;
 import io.querator.queue.transfer.TransferTargets;
 import io.querator.queue.turn.IncomingItems;
 import io.querator.queue.turn.TurnContext;

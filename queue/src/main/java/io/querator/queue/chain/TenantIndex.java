@@ -3,8 +3,8 @@ package io.querator.queue.chain;
 import static java.util.Objects.requireNonNull;
 
 import io.querator.queue.InspectCommand;
+import io.querator.queue.change.TurnChanges;
 import io.querator.queue.memory.PartitionMemory;
-import io.querator.queue.turn.TurnChanges;
 import io.querator.queue.turn.TurnContext;
 import io.querator.storage.PartitionStore;
 import io.querator.storage.item.ItemChain;

@@ -1,9 +1,9 @@
 package io.querator.queue.checkpoint;
 
 import io.querator.queue.ItemId;
+import io.querator.queue.change.TurnChanges;
 import io.querator.queue.damage.Damage;
 import io.querator.queue.loop.NumberedKeys;
-import io.querator.queue.turn.TurnChanges;
 import io.querator.queue.turn.TurnContext;
 import io.querator.storage.PartitionKey;
 import io.querator.storage.state.KeyEntry;

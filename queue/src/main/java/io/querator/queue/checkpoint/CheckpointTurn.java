@@ -2,11 +2,13 @@ package io.querator.queue.checkpoint;
 
 import static java.util.Objects.requireNonNull;
 
+import io.querator.queue.CheckpointRequest;
 import io.querator.queue.Command;
 import io.querator.queue.DropReason;
 import io.querator.queue.ItemId;
 import io.querator.queue.JobCommand;
 import io.querator.queue.LeaseCommand;
+import io.querator.queue.WriteResult;
 import io.querator.queue.checkpoint.TurnRecords.Name;
 import io.querator.queue.memory.PartitionMemory;
 import io.querator.queue.turn.TurnContext;

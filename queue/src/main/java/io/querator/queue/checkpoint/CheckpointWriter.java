@@ -1,5 +1,7 @@
 package io.querator.queue.checkpoint;
 
+import io.querator.queue.CheckpointRequest;
+import io.querator.queue.WriteResult;
 import io.querator.queue.checkpoint.TurnRecords.Name;
 import io.querator.queue.turn.TurnContext;
 import io.querator.storage.item.Position;

@@ -1,5 +1,6 @@
 package io.querator.queue.cron;
 
+import io.querator.queue.CronRequest;
 import io.querator.queue.memory.CacheShare;
 import io.querator.storage.OpenResult;
 import io.querator.storage.PartitionStore;

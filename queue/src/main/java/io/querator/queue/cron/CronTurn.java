@@ -1,9 +1,12 @@
 package io.querator.queue.cron;
 
+import io.querator.queue.CronRequest;
+import io.querator.queue.CronRun;
 import io.querator.queue.PartitionContext;
 import io.querator.queue.budget.MemoryPool;
 import io.querator.queue.cron.CronSchedules.Entry;
 import io.querator.queue.memory.PartitionMemory;
+import io.querator.queue.model.RunLabel;
 import io.querator.queue.turn.IncomingItems;
 import io.querator.queue.turn.TurnContext;
 import io.querator.storage.Micros;

@@ -2,11 +2,14 @@ package io.querator.queue.cron;
 
 import io.querator.queue.AddCommand;
 import io.querator.queue.Command;
+import io.querator.queue.CronRun;
 import io.querator.queue.ItemId;
 import io.querator.queue.Produced;
-import io.querator.queue.flow.dedup.Unique;
+import io.querator.queue.RunTargets;
 import io.querator.queue.memory.PartitionMemory;
-import io.querator.queue.transfer.TransferItem;
+import io.querator.queue.model.RunLabel;
+import io.querator.queue.model.TransferItem;
+import io.querator.queue.model.Unique;
 import io.querator.queue.turn.IncomingItems;
 import io.querator.queue.turn.TurnContext;
 import io.querator.storage.Micros;

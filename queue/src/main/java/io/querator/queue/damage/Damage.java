@@ -1,13 +1,13 @@
 package io.querator.queue.damage;
 
 import io.querator.queue.AddCommand;
+import io.querator.queue.CheckpointRequest;
 import io.querator.queue.Command;
 import io.querator.queue.ControlCommand;
 import io.querator.queue.InspectCommand;
 import io.querator.queue.ItemId;
 import io.querator.queue.JobCommand;
 import io.querator.queue.TransferCommand;
-import io.querator.queue.checkpoint.CheckpointRequest;
 import io.querator.storage.catalog.Subscription;
 import io.querator.storage.item.ItemHead;
 import io.querator.storage.item.Position;

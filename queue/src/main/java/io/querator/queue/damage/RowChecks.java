@@ -2,7 +2,7 @@ package io.querator.queue.damage;
 
 import io.querator.queue.ItemId;
 import io.querator.queue.cron.DueTimes;
-import io.querator.queue.transfer.TransferTarget;
+import io.querator.queue.model.TransferTarget;
 import io.querator.storage.item.ItemContent;
 import io.querator.storage.item.ItemExtra;
 import io.querator.storage.item.ItemHead;

@@ -1,6 +1,7 @@
 package io.querator.queue.flow;
 
 import io.querator.queue.Command;
+import io.querator.queue.change.TurnChanges;
 import io.querator.queue.flow.affinity.AffinityPins;
 import io.querator.queue.flow.affinity.DisplacedKeyScan;
 import io.querator.queue.flow.affinity.PinCache;
@@ -8,7 +9,6 @@ import io.querator.queue.flow.dedup.UniqueKeys;
 import io.querator.queue.flow.limit.Throttle;
 import io.querator.queue.memory.PartitionMemory;
 import io.querator.queue.memory.PriorityBacklog;
-import io.querator.queue.turn.TurnChanges;
 import io.querator.storage.catalog.QueueDefinition.Flow;
 import io.querator.storage.item.ItemHead;
 import io.querator.storage.item.Position;

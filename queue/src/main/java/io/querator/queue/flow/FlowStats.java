@@ -1,7 +1,7 @@
 package io.querator.queue.flow;
 
+import io.querator.queue.change.ItemTotals;
 import io.querator.queue.flow.limit.LimitPart;
-import io.querator.queue.loop.ItemTotals;
 import io.querator.queue.memory.PartitionMemory;
 import io.querator.storage.item.Subqueue;
 

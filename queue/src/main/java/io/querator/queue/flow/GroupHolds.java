@@ -1,6 +1,6 @@
 package io.querator.queue.flow;
 
-import io.querator.queue.loop.KeySweep;
+import io.querator.queue.turn.KeySweep;
 import io.querator.queue.turn.TurnContext;
 import io.querator.storage.Micros;
 import io.querator.storage.OpenResult.Opened;

@@ -1,7 +1,6 @@
 package io.querator.queue.flow;
 
 import io.querator.queue.damage.Damage;
-import io.querator.queue.suspend.SuspendedGroups;
 import io.querator.storage.item.ItemHead;
 import io.querator.storage.item.PositionRange;
 import io.querator.storage.item.Subqueue;

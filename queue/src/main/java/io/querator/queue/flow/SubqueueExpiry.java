@@ -1,6 +1,6 @@
 package io.querator.queue.flow;
 
-import io.querator.queue.loop.ExpirySweep;
+import io.querator.queue.change.ExpirySweep;
 import io.querator.queue.turn.TurnContext;
 import io.querator.storage.item.Due;
 import io.querator.storage.item.DueRange;

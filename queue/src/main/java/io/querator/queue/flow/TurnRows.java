@@ -2,9 +2,9 @@ package io.querator.queue.flow;
 
 import static java.util.Objects.requireNonNull;
 
+import io.querator.queue.change.TurnChanges;
 import io.querator.queue.memory.DelayedItems;
 import io.querator.queue.memory.PartitionMemory;
-import io.querator.queue.turn.TurnChanges;
 import io.querator.storage.PartitionStore;
 import io.querator.storage.StorageException;
 import io.querator.storage.item.Due;

@@ -9,7 +9,7 @@ import io.querator.queue.flow.SubqueueWindow;
 import io.querator.queue.inspect.Lineup.GroupWait;
 import io.querator.queue.inspect.Lineup.Tally;
 import io.querator.queue.memory.Lease;
-import io.querator.queue.suspend.Suspension;
+import io.querator.queue.model.Suspension;
 import io.querator.queue.turn.TurnContext;
 import io.querator.storage.item.ItemFlow;
 import io.querator.storage.item.ItemHead;

@@ -2,7 +2,7 @@ package io.querator.queue.inspect;
 
 import io.querator.queue.ItemId;
 import io.querator.queue.flow.limit.Throttle;
-import io.querator.queue.suspend.Suspension;
+import io.querator.queue.model.Suspension;
 import io.querator.storage.catalog.FlowLimit;
 import java.util.List;
 import org.jspecify.annotations.Nullable;

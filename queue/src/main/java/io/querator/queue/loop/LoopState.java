@@ -5,6 +5,7 @@ import io.querator.queue.PartitionContext;
 import io.querator.queue.PartitionStats.Status;
 import io.querator.queue.PendingWork;
 import io.querator.queue.QueueSettings;
+import io.querator.queue.change.ItemTotals;
 import io.querator.queue.memory.ItemCounts;
 import io.querator.queue.memory.PartitionMemory;
 import io.querator.storage.OpenResult;

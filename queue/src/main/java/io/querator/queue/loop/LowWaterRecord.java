@@ -1,7 +1,7 @@
 package io.querator.queue.loop;
 
+import io.querator.queue.change.TurnChanges;
 import io.querator.queue.memory.PositionAllocator;
-import io.querator.queue.turn.TurnChanges;
 import io.querator.storage.state.LeaseRecord;
 import io.querator.storage.state.LeaseRecordKind;
 import io.querator.storage.state.StoredLease;

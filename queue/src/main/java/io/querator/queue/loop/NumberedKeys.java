@@ -1,7 +1,7 @@
 package io.querator.queue.loop;
 
+import io.querator.queue.change.TurnChanges;
 import io.querator.queue.flow.TurnRows;
-import io.querator.queue.turn.TurnChanges;
 import io.querator.storage.state.KeyEntry;
 import io.querator.storage.state.KeyKind;
 import java.util.List;

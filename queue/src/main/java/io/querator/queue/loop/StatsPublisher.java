@@ -4,6 +4,7 @@ import io.querator.queue.PartitionStats;
 import io.querator.queue.PartitionStats.Status;
 import io.querator.queue.PendingWork;
 import io.querator.queue.RetryCounts;
+import io.querator.queue.change.ItemTotals;
 import io.querator.queue.flow.FlowStats;
 import io.querator.queue.inspect.FlowInspector;
 import io.querator.queue.memory.DelayedItems;

@@ -1,6 +1,6 @@
 package io.querator.queue.memory;
 
-import io.querator.queue.turn.TurnChanges;
+import io.querator.queue.change.TurnChanges;
 import java.util.ArrayList;
 import java.util.List;
 

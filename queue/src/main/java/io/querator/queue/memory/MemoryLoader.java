@@ -1,11 +1,11 @@
 package io.querator.queue.memory;
 
 import io.querator.queue.PartitionLimits;
+import io.querator.queue.change.TurnChanges;
 import io.querator.queue.cron.CronSchedules;
 import io.querator.queue.flow.GroupHeadMarker;
 import io.querator.queue.flow.TurnRows;
 import io.querator.queue.loop.Seal;
-import io.querator.queue.turn.TurnChanges;
 import io.querator.storage.OpenResult.Opened;
 import io.querator.storage.PartitionStore;
 import io.querator.storage.item.Due;

@@ -1,7 +1,7 @@
 package io.querator.queue.memory;
 
 import io.querator.queue.ItemId;
-import io.querator.queue.turn.TurnChanges;
+import io.querator.queue.change.TurnChanges;
 import io.querator.storage.state.KeyHash;
 import io.querator.storage.state.ReleaseRecord;
 import java.util.ArrayList;

@@ -2,6 +2,10 @@ package io.querator.queue.suspend;
 
 import io.querator.queue.flow.GroupHeadMarker;
 import io.querator.queue.memory.PartitionMemory;
+import io.querator.queue.model.BlockedJoins;
+import io.querator.queue.model.SuspendedCounts;
+import io.querator.queue.model.SuspendedStats;
+import io.querator.queue.model.Suspension;
 import io.querator.storage.PartitionStore;
 import io.querator.storage.item.Due;
 import io.querator.storage.item.Heads;

@@ -3,7 +3,6 @@ package io.querator.queue.time;
 import static io.querator.queue.time.NodeClock.TOLERANCE_MICROS;
 import static java.util.Objects.requireNonNullElse;
 
-import io.querator.queue.DatabaseClocks;
 import io.querator.storage.Micros;
 import io.querator.storage.PartitionStore;
 import io.querator.storage.StorageException;

@@ -2,13 +2,15 @@ package io.querator.queue.transfer;
 
 import io.querator.queue.AddCommand;
 import io.querator.queue.Command;
+import io.querator.queue.CronRun;
+import io.querator.queue.FollowUp;
 import io.querator.queue.TransferCommand;
-import io.querator.queue.chain.FollowUp;
 import io.querator.queue.chain.RedriveArrivals;
-import io.querator.queue.cron.CronRun;
 import io.querator.queue.cron.RunItems;
-import io.querator.queue.flow.affinity.Admission;
 import io.querator.queue.flow.affinity.AffinityGuard;
+import io.querator.queue.model.Admission;
+import io.querator.queue.model.Transfer;
+import io.querator.queue.model.TransferItem;
 import io.querator.queue.turn.IncomingItems;
 import io.querator.queue.turn.TurnContext;
 import io.querator.storage.item.ItemChain;

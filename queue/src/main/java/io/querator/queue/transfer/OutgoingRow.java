@@ -2,8 +2,11 @@ package io.querator.queue.transfer;
 
 import static java.util.Objects.requireNonNull;
 
-import io.querator.queue.cron.RunLabel;
-import io.querator.queue.transfer.Transfer.Reason;
+import io.querator.queue.model.RunLabel;
+import io.querator.queue.model.Transfer;
+import io.querator.queue.model.Transfer.Reason;
+import io.querator.queue.model.TransferItem;
+import io.querator.queue.model.TransferTarget;
 import io.querator.storage.PartitionKey;
 import io.querator.storage.item.AffinityKey;
 import io.querator.storage.item.ItemChain;

@@ -2,6 +2,7 @@ package io.querator.queue.transfer;
 
 import static java.util.Objects.requireNonNull;
 
+import io.querator.queue.CronRun;
 import io.querator.queue.DropReason;
 import io.querator.queue.ItemId;
 import io.querator.queue.Outcome;
@@ -10,8 +11,8 @@ import io.querator.queue.TransferCommand;
 import io.querator.queue.budget.MemoryPool;
 import io.querator.queue.budget.Reservation;
 import io.querator.queue.chain.CopyWriter;
-import io.querator.queue.cron.CronRun;
 import io.querator.queue.memory.PartitionMemory;
+import io.querator.queue.model.Transfer;
 import io.querator.queue.transfer.legacy.LegacyDeliveries;
 import io.querator.queue.turn.Turn;
 import io.querator.queue.turn.TurnContext;

@@ -2,6 +2,7 @@ package io.querator.queue.transfer;
 
 import static java.util.Objects.requireNonNull;
 
+import io.querator.queue.model.TransferTarget;
 import io.querator.queue.turn.Timeouts;
 import io.querator.queue.turn.TurnContext;
 import io.querator.storage.PartitionKey;

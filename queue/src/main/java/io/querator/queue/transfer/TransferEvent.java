@@ -1,8 +1,10 @@
 package io.querator.queue.transfer;
 
+import io.querator.queue.CronRun;
 import io.querator.queue.Outcome;
-import io.querator.queue.cron.CronRun;
-import io.querator.queue.flow.affinity.Admission;
+import io.querator.queue.model.Admission;
+import io.querator.queue.model.Transfer;
+import io.querator.queue.model.TransferTarget;
 import io.querator.storage.PartitionKey;
 import io.querator.storage.item.ItemHead;
 import io.querator.storage.state.BatchDecision;

@@ -1,5 +1,6 @@
 package io.querator.queue.transfer;
 
+import io.querator.queue.model.TransferTarget;
 import io.querator.storage.OpenResult.Opened;
 import io.querator.storage.PartitionStore;
 import io.querator.storage.item.Due;

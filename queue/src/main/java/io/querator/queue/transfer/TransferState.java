@@ -1,6 +1,6 @@
 package io.querator.queue.transfer;
 
-import io.querator.queue.cron.CronRun;
+import io.querator.queue.CronRun;
 import io.querator.queue.memory.PartitionMemory;
 import io.querator.storage.OpenResult.Opened;
 import io.querator.storage.PartitionStore;

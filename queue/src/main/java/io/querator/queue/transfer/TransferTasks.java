@@ -7,6 +7,7 @@ import io.querator.queue.budget.MemoryPool;
 import io.querator.queue.budget.Reservation;
 import io.querator.queue.cancel.CancelDelivery;
 import io.querator.queue.memory.PartitionMemory;
+import io.querator.queue.model.Transfer;
 import io.querator.queue.transfer.legacy.LegacyDeliveries;
 import io.querator.storage.OpenResult.Opened;
 import io.querator.storage.PartitionKey;

@@ -1,7 +1,7 @@
 package io.querator.queue.turn;
 
-import io.querator.queue.chain.Completion;
-import io.querator.queue.chain.SplitRequest;
+import io.querator.queue.Completion;
+import io.querator.queue.SplitRequest;
 
 /// The ways in which the lease of one item can end. [Attempts#end] says what follows from each.
 sealed interface AttemptEnd {

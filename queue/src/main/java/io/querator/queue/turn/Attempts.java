@@ -1,10 +1,10 @@
 package io.querator.queue.turn;
 
+import io.querator.queue.Completion;
 import io.querator.queue.DropReason;
 import io.querator.queue.LeaseCommand;
 import io.querator.queue.PartitionContext;
-import io.querator.queue.chain.Completion;
-import io.querator.queue.chain.SplitRequest;
+import io.querator.queue.SplitRequest;
 import io.querator.queue.memory.Lease;
 import io.querator.queue.memory.PartitionMemory;
 import io.querator.storage.item.ItemChain;

@@ -6,7 +6,7 @@ import io.querator.queue.ItemId;
 import io.querator.queue.JobCommand;
 import io.querator.queue.flow.GroupHeadMarker;
 import io.querator.queue.memory.PartitionMemory;
-import io.querator.queue.suspend.Suspension;
+import io.querator.queue.model.Suspension;
 import io.querator.storage.item.Heads;
 import io.querator.storage.item.ItemHead;
 import io.querator.storage.job.JobPhase;

@@ -14,7 +14,7 @@ import io.querator.queue.loop.TurnPrefetch;
 import io.querator.queue.memory.Lease;
 import io.querator.queue.memory.PartitionMemory;
 import io.querator.queue.memory.PriorityBacklog;
-import io.querator.queue.transfer.TransferItem;
+import io.querator.queue.model.TransferItem;
 import io.querator.storage.item.ItemContent;
 import io.querator.storage.item.ItemExtra;
 import io.querator.storage.item.ItemFlow;

@@ -1,7 +1,7 @@
 package io.querator.queue.turn;
 
+import io.querator.queue.Completion;
 import io.querator.queue.ItemId;
-import io.querator.queue.chain.Completion;
 import io.querator.queue.flow.Groups;
 import io.querator.queue.memory.ExpiredDeliveries;
 import io.querator.queue.memory.Lease;

@@ -1,11 +1,11 @@
 package io.querator.queue.turn;
 
+import io.querator.queue.Completion;
 import io.querator.queue.InspectCommand;
 import io.querator.queue.ItemId;
 import io.querator.queue.LeaseCommand;
 import io.querator.queue.LeaseCommand.Extended;
 import io.querator.queue.LeaseCommand.RetryItem;
-import io.querator.queue.chain.Completion;
 import io.querator.queue.flow.GroupHeadMarker;
 import io.querator.queue.memory.Lease;
 import io.querator.queue.memory.PartitionMemory;

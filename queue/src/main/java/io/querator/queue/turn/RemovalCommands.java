@@ -2,11 +2,12 @@ package io.querator.queue.turn;
 
 import static java.util.Objects.requireNonNull;
 
+import io.querator.queue.CancelResult;
+import io.querator.queue.Completion;
 import io.querator.queue.ItemId;
 import io.querator.queue.JobCommand;
 import io.querator.queue.RemovalCommand;
-import io.querator.queue.cancel.CancelResult;
-import io.querator.queue.chain.Completion;
+import io.querator.queue.change.TurnChanges;
 import io.querator.queue.flow.GroupHeadMarker;
 import io.querator.queue.flow.GroupOrder;
 import io.querator.queue.flow.Groups;

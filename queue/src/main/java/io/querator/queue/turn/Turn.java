@@ -13,6 +13,8 @@ import io.querator.queue.RemovalCommand;
 import io.querator.queue.TransferCommand;
 import io.querator.queue.budget.MemoryPool;
 import io.querator.queue.cancel.CancelTurn;
+import io.querator.queue.change.ItemTotals;
+import io.querator.queue.change.TurnChanges;
 import io.querator.queue.checkpoint.CheckpointTurn;
 import io.querator.queue.cron.CronTurn;
 import io.querator.queue.flow.NextItemSelector;
@@ -20,7 +22,6 @@ import io.querator.queue.flow.TenantNumbers;
 import io.querator.queue.flow.affinity.AffinityGuard;
 import io.querator.queue.flow.dedup.UniqueKeys;
 import io.querator.queue.inspect.PartitionInspector;
-import io.querator.queue.loop.ItemTotals;
 import io.querator.queue.loop.Submission;
 import io.querator.queue.loop.TurnPrefetch;
 import io.querator.queue.memory.Lease;
@@ -62,7 +63,7 @@ import org.jspecify.annotations.Nullable;
 ///
 /// The store still shows the state before the turn. It returns rows that the turn has deleted, and
 /// lacks those that the turn has written. [TurnRows] corrects its answers for that, so prefer it.
-/// Some code calls the store directly, such as `ChainReader`, `CheckpointReader`, [RowCursor] and
+/// Some code calls the store directly, such as `ChainReader`, `CheckpointReader`, `RowCursor` and
 /// the refills of [TurnBuilder]. Such a read must precede the changes that concern it, or check its
 /// rows with [TurnChanges#takes] and [TurnChanges#writes].
 ///

@@ -36,7 +36,7 @@ public final class TurnBudget {
     bytesMax = configuredBytes;
   }
 
-  /// Starts a turn, and returns the limit for its [TurnChanges#bytes].
+  /// Starts a turn, and returns the limit for its `TurnChanges.bytes`.
   long begin(Account queue) {
     account = queue;
     return bytesMax;

@@ -4,6 +4,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.querator.queue.AddCommand;
+import io.querator.queue.CancelResult;
 import io.querator.queue.Command;
 import io.querator.queue.ItemId;
 import io.querator.queue.JobCommand;

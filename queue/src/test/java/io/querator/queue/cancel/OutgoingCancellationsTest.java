@@ -7,7 +7,7 @@ import io.querator.queue.LoopHarness;
 import io.querator.queue.ManualClock;
 import io.querator.queue.Outcome;
 import io.querator.queue.QueueSettings;
-import io.querator.queue.turn.TurnChanges;
+import io.querator.queue.change.TurnChanges;
 import io.querator.storage.Claim;
 import io.querator.storage.Epoch;
 import io.querator.storage.OpenResult.Opened;

@@ -4,6 +4,7 @@ import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.querator.queue.ControlCommand;
+import io.querator.queue.CronRequest;
 import io.querator.queue.FlowHarness;
 import io.querator.queue.LeaseCommand;
 import io.querator.queue.LeasedItem;
@@ -11,6 +12,7 @@ import io.querator.queue.LoopHarness;
 import io.querator.queue.Outcome;
 import io.querator.queue.PartitionLimits;
 import io.querator.queue.QueueSettings;
+import io.querator.queue.RunTargets;
 import io.querator.storage.item.ItemExtra;
 import io.querator.storage.item.ItemFlow;
 import io.querator.storage.state.ScheduleDefinition;

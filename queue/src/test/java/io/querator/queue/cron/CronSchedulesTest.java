@@ -9,6 +9,7 @@ import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.querator.queue.Command;
+import io.querator.queue.CronRequest;
 import io.querator.queue.FlowHarness;
 import io.querator.queue.ItemId;
 import io.querator.queue.LeasedItem;

@@ -26,7 +26,7 @@ import io.querator.queue.Produced;
 import io.querator.queue.QueueSettings;
 import io.querator.queue.RemovalCommand;
 import io.querator.queue.TransferCommand;
-import io.querator.queue.transfer.TransferItem;
+import io.querator.queue.model.TransferItem;
 import io.querator.queue.transfer.legacy.LegacyTransfers;
 import io.querator.queue.waiting.LeaseAnswer;
 import io.querator.queue.waiting.Waiter;

@@ -2,8 +2,8 @@ package io.querator.queue.memory;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.querator.queue.DatabaseClocks;
 import io.querator.queue.flow.dedup.KeyFilters;
+import io.querator.queue.time.DatabaseClocks;
 import io.querator.queue.time.LoopClock;
 import io.querator.queue.time.NodeClock;
 import io.querator.storage.item.AffinityKey;

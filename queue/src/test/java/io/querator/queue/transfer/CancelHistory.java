@@ -1,7 +1,10 @@
 package io.querator.queue.transfer;
 
 import io.querator.queue.AddCommand;
+import io.querator.queue.CancelResult;
 import io.querator.queue.Command;
+import io.querator.queue.Completion;
+import io.querator.queue.FollowUp;
 import io.querator.queue.ItemId;
 import io.querator.queue.JobCommand;
 import io.querator.queue.LeaseCommand;
@@ -10,10 +13,8 @@ import io.querator.queue.LoopHarness;
 import io.querator.queue.Outcome;
 import io.querator.queue.QueueSettings;
 import io.querator.queue.RemovalCommand;
-import io.querator.queue.cancel.CancelResult;
-import io.querator.queue.chain.Completion;
-import io.querator.queue.chain.FollowUp;
-import io.querator.queue.chain.SplitRequest;
+import io.querator.queue.SplitRequest;
+import io.querator.queue.model.TransferTarget;
 import io.querator.storage.Batch;
 import io.querator.storage.CommitResult;
 import io.querator.storage.Micros;

@@ -2,10 +2,10 @@ package io.querator.queue.transfer;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.querator.queue.CheckpointRequest;
 import io.querator.queue.LeasedItem;
 import io.querator.queue.Outcome;
-import io.querator.queue.checkpoint.CheckpointRequest;
-import io.querator.queue.checkpoint.WriteResult;
+import io.querator.queue.WriteResult;
 import io.querator.storage.state.checkpoint.CheckpointRecord;
 import io.querator.storage.state.checkpoint.Round;
 import java.util.EnumSet;

@@ -14,6 +14,7 @@ import io.querator.queue.QueueSettings;
 import io.querator.queue.RemovalCommand;
 import io.querator.queue.RemovalCommand.RedriveItem;
 import io.querator.queue.Rows;
+import io.querator.queue.model.TransferItem;
 import io.querator.queue.transfer.legacy.LegacyTransfers.Delivery;
 import io.querator.storage.item.ItemExtra;
 import io.querator.storage.item.ItemFlow;

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.querator.queue.LeasedItem;
 import io.querator.queue.LoopHarness;
+import io.querator.queue.model.TransferTarget;
 import io.querator.storage.Batch;
 import io.querator.storage.item.ItemChain;
 import io.querator.storage.item.RowState;

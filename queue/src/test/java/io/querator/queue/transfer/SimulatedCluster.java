@@ -2,7 +2,6 @@ package io.querator.queue.transfer;
 
 import static java.util.Objects.requireNonNull;
 
-import io.querator.queue.DatabaseClocks;
 import io.querator.queue.LeasedItem;
 import io.querator.queue.LoopHarness;
 import io.querator.queue.ManualClock;
@@ -11,9 +10,10 @@ import io.querator.queue.PartitionContext;
 import io.querator.queue.PartitionLimits;
 import io.querator.queue.QueueSettings;
 import io.querator.queue.TurnObserver;
-import io.querator.queue.flow.affinity.Layout;
 import io.querator.queue.memory.LeaseBudget;
 import io.querator.queue.memory.MemoryBudget;
+import io.querator.queue.model.Layout;
+import io.querator.queue.time.DatabaseClocks;
 import io.querator.queue.time.NodeClock;
 import io.querator.queue.waiting.Waiter;
 import io.querator.storage.Batch;

@@ -2,9 +2,10 @@ package io.querator.queue.transfer;
 
 import io.querator.queue.AddCommand;
 import io.querator.queue.Outcome;
-import io.querator.queue.flow.affinity.Admission;
-import io.querator.queue.flow.affinity.Layout;
-import io.querator.queue.flow.affinity.Presence;
+import io.querator.queue.model.Admission;
+import io.querator.queue.model.Layout;
+import io.querator.queue.model.Presence;
+import io.querator.queue.model.Transfer;
 import io.querator.queue.transfer.TransferTargets.Route;
 import io.querator.queue.transfer.TransferTargets.Routing;
 import io.querator.storage.item.AffinityKey;

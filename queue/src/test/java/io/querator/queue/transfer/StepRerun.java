@@ -2,9 +2,9 @@ package io.querator.queue.transfer;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.querator.queue.CheckpointRequest.ClearStep;
 import io.querator.queue.ItemId;
 import io.querator.queue.Outcome;
-import io.querator.queue.checkpoint.CheckpointRequest.ClearStep;
 import io.querator.queue.transfer.CheckpointLedger.Name;
 import io.querator.storage.item.ItemChain;
 import io.querator.storage.item.RowState;

@@ -4,7 +4,7 @@ import static java.util.Objects.requireNonNull;
 
 import io.querator.queue.InspectCommand.LeaseState;
 import io.querator.queue.ItemId;
-import io.querator.queue.suspend.Suspension;
+import io.querator.queue.model.Suspension;
 import io.querator.storage.item.StoredItem;
 import io.querator.storage.job.JobPhase;
 import org.jspecify.annotations.Nullable;

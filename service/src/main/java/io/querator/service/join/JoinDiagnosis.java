@@ -1,7 +1,7 @@
 package io.querator.service.join;
 
 import io.querator.queue.budget.Reservation;
-import io.querator.queue.suspend.BlockedJoins;
+import io.querator.queue.model.BlockedJoins;
 import io.querator.service.Queues;
 import io.querator.service.ServedQueue;
 import io.querator.service.clusterstats.ClusterStats;

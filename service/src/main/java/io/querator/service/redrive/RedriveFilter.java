@@ -3,7 +3,7 @@ package io.querator.service.redrive;
 import io.querator.queue.ItemId;
 import io.querator.queue.PartitionStats;
 import io.querator.queue.chain.RedriveArrivals;
-import io.querator.queue.transfer.TransferTarget;
+import io.querator.queue.model.TransferTarget;
 import io.querator.service.AdmissionRules;
 import io.querator.service.AdmissionRules.Source;
 import io.querator.service.Queues;

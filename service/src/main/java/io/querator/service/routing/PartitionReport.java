@@ -2,7 +2,7 @@ package io.querator.service.routing;
 
 import io.querator.queue.PendingWork;
 import io.querator.queue.RetryCounts;
-import io.querator.queue.chain.ChainStats;
+import io.querator.queue.model.ChainStats;
 import org.jspecify.annotations.Nullable;
 
 /// A snapshot of a partition's statistics, from its owner. Times are microseconds since 1970, by

@@ -2,7 +2,7 @@ package io.querator.service.stats;
 
 import io.querator.queue.PendingWork;
 import io.querator.queue.RetryCounts;
-import io.querator.queue.chain.ChainStats;
+import io.querator.queue.model.ChainStats;
 import io.querator.service.routing.PartitionReport;
 import java.util.List;
 

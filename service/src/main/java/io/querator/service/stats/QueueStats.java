@@ -4,7 +4,7 @@ import static java.util.Objects.requireNonNull;
 
 import io.querator.queue.PendingWork;
 import io.querator.queue.RetryCounts;
-import io.querator.queue.chain.ChainStats;
+import io.querator.queue.model.ChainStats;
 import io.querator.service.routing.PartitionReport;
 import java.util.Collection;
 import java.util.HashSet;

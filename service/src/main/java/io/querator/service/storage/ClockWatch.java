@@ -1,7 +1,7 @@
 package io.querator.service.storage;
 
 import io.querator.client.GoDuration;
-import io.querator.queue.DatabaseClocks;
+import io.querator.queue.time.DatabaseClocks;
 import io.querator.queue.time.DeletionHold;
 import io.querator.queue.time.NodeClock;
 import io.querator.service.finding.Finding;

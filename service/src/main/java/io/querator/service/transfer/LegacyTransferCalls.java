@@ -1,11 +1,11 @@
 package io.querator.service.transfer;
 
 import io.querator.queue.AddCommand;
+import io.querator.queue.CronRun;
 import io.querator.queue.Outcome;
 import io.querator.queue.TransferCommand;
-import io.querator.queue.cron.CronRun;
-import io.querator.queue.transfer.TransferItem;
-import io.querator.queue.transfer.TransferTarget;
+import io.querator.queue.model.TransferItem;
+import io.querator.queue.model.TransferTarget;
 import io.querator.queue.transfer.legacy.LegacyArrivals;
 import io.querator.queue.transfer.legacy.LegacyTransfers;
 import io.querator.service.ServedQueue;

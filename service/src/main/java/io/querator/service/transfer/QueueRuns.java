@@ -1,7 +1,7 @@
 package io.querator.service.transfer;
 
-import io.querator.queue.cron.CronRun;
-import io.querator.queue.cron.RunTargets;
+import io.querator.queue.CronRun;
+import io.querator.queue.RunTargets;
 import io.querator.service.AdmissionRules;
 import io.querator.service.AdmissionRules.Source;
 import io.querator.service.Queues;

@@ -14,7 +14,7 @@ import io.querator.queue.LeasedItem;
 import io.querator.queue.Outcome;
 import io.querator.queue.Outcome.Reason;
 import io.querator.queue.Produced;
-import io.querator.queue.flow.dedup.Unique;
+import io.querator.queue.model.Unique;
 import io.querator.service.TestService;
 import io.querator.service.routing.KeyPlacement;
 import io.querator.service.routing.PartitionSlot;

@@ -13,7 +13,7 @@ import io.querator.queue.LeasedItem;
 import io.querator.queue.Outcome.Reason;
 import io.querator.queue.PendingWork;
 import io.querator.queue.RetryCounts;
-import io.querator.queue.chain.ChainStats;
+import io.querator.queue.model.ChainStats;
 import io.querator.queue.waiting.LeaseAnswer;
 import io.querator.queue.waiting.WaitingRoom;
 import io.querator.service.OpenPartition;

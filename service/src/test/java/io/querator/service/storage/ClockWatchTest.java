@@ -2,7 +2,7 @@ package io.querator.service.storage;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.querator.queue.DatabaseClocks;
+import io.querator.queue.time.DatabaseClocks;
 import io.querator.queue.time.NodeClock;
 import io.querator.service.finding.Finding;
 import io.querator.storage.memory.MemoryPartitionStore;

@@ -1,9 +1,9 @@
 package io.querator.queue.flow.affinity;
 
+import io.querator.queue.change.ExpirySweep;
+import io.querator.queue.change.TurnChanges;
 import io.querator.queue.flow.dedup.KeyFilters;
-import io.querator.queue.loop.ExpirySweep;
 import io.querator.queue.memory.PartitionMemory;
-import io.querator.queue.turn.TurnChanges;
 import io.querator.queue.turn.TurnContext;
 import io.querator.storage.item.AffinityKey;
 import io.querator.storage.state.AffinityPinRecord;

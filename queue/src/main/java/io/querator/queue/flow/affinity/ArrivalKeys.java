@@ -3,6 +3,8 @@ package io.querator.queue.flow.affinity;
 import io.querator.queue.AddCommand;
 import io.querator.queue.Command;
 import io.querator.queue.TransferCommand;
+import io.querator.queue.model.Admission;
+import io.querator.queue.model.Layout;
 import io.querator.storage.item.AffinityKey;
 import io.querator.storage.state.IdempotencyRecord;
 import io.querator.storage.state.KeyHash;

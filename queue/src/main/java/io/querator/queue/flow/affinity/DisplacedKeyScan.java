@@ -1,6 +1,7 @@
 package io.querator.queue.flow.affinity;
 
 import io.querator.queue.loop.TurnPrefetch;
+import io.querator.queue.model.Layout;
 import io.querator.queue.turn.TurnContext;
 import io.querator.storage.item.AffinityKey;
 import io.querator.storage.item.Due;

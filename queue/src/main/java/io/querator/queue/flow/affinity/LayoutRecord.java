@@ -1,7 +1,8 @@
 package io.querator.queue.flow.affinity;
 
-import io.querator.queue.loop.VersionRecord;
+import io.querator.queue.model.Layout;
 import io.querator.queue.turn.TurnContext;
+import io.querator.queue.turn.VersionRecord;
 import io.querator.storage.state.LeaseRecordKind;
 import io.querator.storage.state.StoredLease;
 

@@ -3,6 +3,7 @@ package io.querator.queue.flow.dedup;
 import io.querator.queue.ItemId;
 import io.querator.queue.flow.GroupSearch;
 import io.querator.queue.memory.PartitionMemory;
+import io.querator.queue.model.Unique;
 import io.querator.queue.turn.IncomingItems;
 import io.querator.queue.turn.TurnContext;
 import io.querator.storage.item.ItemChain;

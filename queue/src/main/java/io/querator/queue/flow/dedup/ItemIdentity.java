@@ -2,6 +2,7 @@ package io.querator.queue.flow.dedup;
 
 import io.querator.queue.AddCommand.NewItem;
 import io.querator.queue.flow.GroupSearch;
+import io.querator.queue.model.Unique;
 import io.querator.storage.item.ItemExtra;
 import io.querator.storage.item.ItemFlow;
 import io.querator.storage.item.Subqueue;

@@ -19,7 +19,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 
-/// Stores the result of a produce with [Unique] items, so that a repeated request gets the same
+/// Stores the result of a produce with `Unique` items, so that a repeated request gets the same
 /// result. Owned by the partition loop; lives for one command.
 ///
 /// If [IdempotentPositions] cannot compute the ids, the request's [IdempotencyRecord] gets a new

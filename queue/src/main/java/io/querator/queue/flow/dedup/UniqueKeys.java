@@ -1,7 +1,7 @@
 package io.querator.queue.flow.dedup;
 
+import io.querator.queue.change.ExpirySweep;
 import io.querator.queue.flow.FlowControl;
-import io.querator.queue.loop.ExpirySweep;
 import io.querator.queue.turn.IncomingItems;
 import io.querator.queue.turn.TurnContext;
 import io.querator.storage.Micros;

@@ -10,6 +10,7 @@ import io.querator.queue.chain.ExtraAliases;
 import io.querator.queue.flow.FlowControl;
 import io.querator.queue.flow.GroupSearch;
 import io.querator.queue.memory.PartitionMemory;
+import io.querator.queue.model.Unique;
 import io.querator.queue.turn.IncomingItems;
 import io.querator.queue.turn.RemovalCommands;
 import io.querator.queue.turn.TurnContext;

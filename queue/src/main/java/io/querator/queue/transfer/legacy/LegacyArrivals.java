@@ -1,12 +1,12 @@
 package io.querator.queue.transfer.legacy;
 
+import io.querator.queue.CronRun;
 import io.querator.queue.ItemId;
 import io.querator.queue.TransferCommand;
 import io.querator.queue.chain.RedriveArrivals;
-import io.querator.queue.cron.CronRun;
 import io.querator.queue.cron.RunItems;
-import io.querator.queue.cron.RunLabel;
-import io.querator.queue.transfer.TransferItem;
+import io.querator.queue.model.RunLabel;
+import io.querator.queue.model.TransferItem;
 import io.querator.queue.transfer.TransferTargets;
 import io.querator.queue.turn.IncomingItems;
 import io.querator.queue.turn.TurnContext;

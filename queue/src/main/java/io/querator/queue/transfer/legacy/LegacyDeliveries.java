@@ -1,12 +1,12 @@
 package io.querator.queue.transfer.legacy;
 
+import io.querator.queue.CronRun;
 import io.querator.queue.Outcome;
-import io.querator.queue.cron.CronRun;
+import io.querator.queue.model.Transfer;
+import io.querator.queue.model.TransferItem;
+import io.querator.queue.model.TransferTarget;
 import io.querator.queue.transfer.OutgoingRow;
-import io.querator.queue.transfer.Transfer;
 import io.querator.queue.transfer.TransferEvent;
-import io.querator.queue.transfer.TransferItem;
-import io.querator.queue.transfer.TransferTarget;
 import io.querator.storage.item.ItemHead;
 import io.querator.storage.state.ReceivedRecord;
 import java.util.ArrayList;

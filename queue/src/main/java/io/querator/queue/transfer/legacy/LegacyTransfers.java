@@ -1,9 +1,9 @@
 package io.querator.queue.transfer.legacy;
 
+import io.querator.queue.CronRun;
 import io.querator.queue.Outcome;
-import io.querator.queue.cron.CronRun;
-import io.querator.queue.transfer.TransferItem;
-import io.querator.queue.transfer.TransferTarget;
+import io.querator.queue.model.TransferItem;
+import io.querator.queue.model.TransferTarget;
 import io.querator.storage.state.KeyHash;
 import java.util.List;
 import java.util.Optional;

@@ -9,6 +9,7 @@ import io.querator.queue.LeaseCommand;
 import io.querator.queue.LoopHarness;
 import io.querator.queue.Outcome;
 import io.querator.queue.PartitionLimits;
+import io.querator.queue.model.Unique;
 import io.querator.storage.Faults.CommitFault;
 import io.querator.storage.catalog.KeepRule;
 import io.querator.storage.catalog.QueueDefinition.Flow;
