@@ -13,10 +13,12 @@ import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.classes;
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.fields;
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.noClasses;
 import static com.tngtech.archunit.library.dependencies.SlicesRuleDefinition.slices;
+import static org.assertj.core.api.Assertions.assertThat;
 
 import com.tngtech.archunit.base.DescribedPredicate;
 import com.tngtech.archunit.core.domain.JavaAccess;
 import com.tngtech.archunit.core.domain.JavaClass;
+import com.tngtech.archunit.core.domain.JavaClasses;
 import com.tngtech.archunit.core.importer.ImportOption;
 import com.tngtech.archunit.core.importer.Location;
 import com.tngtech.archunit.junit.AnalyzeClasses;
@@ -28,17 +30,32 @@ import com.tngtech.archunit.library.dependencies.SliceIdentifier;
 import io.querator.access.AccessRefusal;
 import io.querator.access.Rights;
 import io.querator.api.Caller;
+import io.querator.api.admin.AdminCalls;
+import io.querator.api.checkpoint.CheckpointCalls;
+import io.querator.api.dead.DeadLetterCalls;
+import io.querator.api.diagnose.DiagnoseCalls;
+import io.querator.api.item.ItemCalls;
+import io.querator.api.queue.QueueCalls;
+import io.querator.api.work.WorkCalls;
 import io.querator.cli.queue.QueueList;
 import io.querator.client.work.Internals;
+import io.querator.node.peer.QueueServer;
 import io.querator.queue.InspectCommand;
+import io.querator.queue.change.TurnChanges;
 import io.querator.queue.turn.TurnContext;
 import io.querator.service.routing.PartitionSlot;
+import io.querator.service.wiring.NodeService;
 import io.querator.storage.item.ItemChain;
 import io.querator.storage.item.ItemHead;
 import io.querator.storage.state.KeyEntry;
 import io.querator.storage.state.KeyHash;
 import io.querator.storage.state.StoredKind;
 import io.querator.storage.state.StoredLease;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.concurrent.locks.LockSupport;
 
 /// Who may import what, over all modules.
@@ -80,6 +97,9 @@ final class ArchitectureTest {
                   .map(source -> source.getUri().toString())
                   .anyMatch(
                       uri -> uri.contains("/sdk/java/") || uri.contains("/querator-client-")));
+
+  private static final DescribedPredicate<JavaClass> SHARED_BY_FEATURES =
+      resideInAnyPackage("io.querator.queue.change", "io.querator.queue.model");
 
   private static final DescribedPredicate<JavaClass> DO_NOT_COPY_ROWS =
       not(
@@ -349,6 +369,111 @@ final class ArchitectureTest {
   @ArchTest
   static final ArchRule THE_PACKAGES_OF_THE_API_FORM_NO_CYCLE =
       slices().assignedFrom(packagesOf(API)).should().beFreeOfCycles();
+
+  @ArchTest
+  static final ArchRule THE_PACKAGES_OF_THE_SERVICE_FORM_NO_CYCLE =
+      slices().assignedFrom(packagesOf(SERVICE)).should().beFreeOfCycles();
+
+  /// The wiring is the root package of `node`, `api.wiring`, and the classes that register the
+  /// handlers of a group of calls, or of the messages of other nodes.
+  @ArchTest
+  static final ArchRule ONLY_THE_WIRING_KNOWS_THE_NODE_SERVICE =
+      classes()
+          .that()
+          .resideInAPackage("io.querator.service.wiring")
+          .should()
+          .onlyHaveDependentClassesThat(
+              resideInAnyPackage(
+                      "io.querator.service.wiring", "io.querator.api.wiring", "io.querator.node")
+                  .or(
+                      belongToAnyOf(
+                          AdminCalls.class,
+                          CheckpointCalls.class,
+                          DeadLetterCalls.class,
+                          DiagnoseCalls.class,
+                          ItemCalls.class,
+                          QueueCalls.class,
+                          WorkCalls.class,
+                          QueueServer.class)));
+
+  /// The wiring takes the components out when the node starts, and passes them on.
+  @ArchTest
+  static final ArchRule ONLY_THE_NODE_KEEPS_THE_NODE_SERVICE =
+      fields()
+          .that()
+          .haveRawType(NodeService.class)
+          .should()
+          .beDeclaredInClassesThat()
+          .resideInAPackage("io.querator.node");
+
+  @ArchTest
+  static final ArchRule WHAT_THE_FEATURES_OF_THE_QUEUE_SHARE_KNOWS_NONE_OF_THEM =
+      noClasses()
+          .that(SHARED_BY_FEATURES)
+          .should()
+          .dependOnClassesThat(resideInAPackage(QUEUE).and(not(SHARED_BY_FEATURES)));
+
+  /// Features move rows through [TurnContext], which keeps the partition's memory in step.
+  @ArchTest
+  static final ArchRule ONLY_THE_TURN_MOVES_ROWS =
+      noClasses()
+          .that()
+          .resideOutsideOfPackages("io.querator.queue.turn", "io.querator.queue.change")
+          .should()
+          .accessTargetWhere(member(TurnChanges.class, "move|unmove|beginCommand"));
+
+  /// One turn commits all features, so some packages of `queue` use each other. Remove a pair from
+  /// this list when it has gone. Instead of adding one, move what both packages need below them.
+  @ArchTest
+  static void noFurtherPackagesOfTheQueueUseEachOther(JavaClasses classes) {
+    assertThat(packagesThatUseEachOther(classes.that(resideInAPackage(QUEUE))))
+        .isEqualTo(
+            """
+            (root): damage, flow, flow.limit, inspect, loop, memory, transfer, turn, waiting
+            cancel: chain, memory, transfer, turn
+            chain: checkpoint, flow, loop, memory, transfer, turn
+            checkpoint: memory, turn
+            cron: memory, transfer, turn
+            flow: flow.affinity, flow.dedup, flow.limit, memory, turn
+            flow.affinity: flow.dedup, memory, transfer, turn
+            flow.dedup: memory, turn
+            flow.limit: loop, memory, turn
+            inspect: turn
+            loop: memory, turn
+            memory: transfer, turn
+            transfer: transfer.legacy, turn
+            transfer.legacy: turn
+            """);
+  }
+
+  /// Returns a line for each package, with the later ones in the alphabet that it uses and that use
+  /// it.
+  private static String packagesThatUseEachOther(JavaClasses classes) {
+    Map<String, Set<String>> uses = new TreeMap<>();
+    for (JavaClass type : classes) {
+      Set<String> used = uses.computeIfAbsent(packageInQueue(type), _ -> new TreeSet<>());
+      type.getDirectDependenciesFromSelf()
+          .forEach(dependency -> used.add(packageInQueue(dependency.getTargetClass())));
+    }
+    StringBuilder lines = new StringBuilder();
+    uses.forEach((name, used) -> {
+      List<String> both =
+          used.stream()
+              .filter(other -> other.compareTo(name) > 0)
+              .filter(other -> uses.getOrDefault(other, Set.of()).contains(name))
+              .toList();
+      if (!both.isEmpty()) {
+        lines.append(name).append(": ").append(String.join(", ", both)).append('\n');
+      }
+    });
+    return lines.toString();
+  }
+
+  private static String packageInQueue(JavaClass type) {
+    return type.getPackageName().equals("io.querator.queue")
+        ? "(root)"
+        : type.getPackageName().replace("io.querator.queue.", "");
+  }
 
   /// The root package lists the commands, and `cli.shell` has what they share. The one exception is
   /// that the commands for items read queues through [QueueList].
