@@ -57,13 +57,16 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.concurrent.locks.LockSupport;
+import java.util.function.Predicate;
+import java.util.regex.Pattern;
 
 /// Who may import what, over all modules.
 @AnalyzeClasses(
     packages = "io.querator",
     importOptions = {
       ImportOption.DoNotIncludeTests.class,
-      ArchitectureTest.DoNotIncludeTestJars.class
+      ArchitectureTest.DoNotIncludeTestJars.class,
+      ArchitectureTest.DoNotIncludeGeneratedMessages.class
     })
 @ArchTag("slow")
 final class ArchitectureTest {
@@ -74,6 +77,15 @@ final class ArchitectureTest {
       return !location.contains("-tests.jar")
           && !location.contains("/tests/fixtures/")
           && !location.contains("/querator-fixtures-");
+    }
+  }
+
+  /// They are a third of the bytecode, and use only Protobuf.
+  static final class DoNotIncludeGeneratedMessages implements ImportOption {
+    @Override
+    public boolean includes(Location location) {
+      return !location.contains("/io/querator/client/message/")
+          && !location.contains("/io/querator/node/message/");
     }
   }
 
@@ -112,9 +124,10 @@ final class ArchitectureTest {
 
   /// Calls of, and method references to, the members of `type` whose names match `names`.
   private static DescribedPredicate<JavaAccess<?>> member(Class<?> type, String names) {
+    Predicate<String> isNamed = Pattern.compile(names).asMatchPredicate();
     return DescribedPredicate.describe(
         "is " + type.getSimpleName() + "." + names,
-        access -> access.getTargetOwner().isAssignableTo(type) && access.getName().matches(names));
+        access -> isNamed.test(access.getName()) && access.getTargetOwner().isAssignableTo(type));
   }
 
   /// Makes a slice of each package of a module, including its root package.
