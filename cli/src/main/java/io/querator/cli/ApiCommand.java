@@ -11,7 +11,7 @@ import io.querator.cli.shell.Input;
 import io.querator.cli.shell.Json;
 import io.querator.cli.shell.Listing;
 import io.querator.cli.shell.Shell;
-import io.querator.cli.text.PathText;
+import io.querator.cli.text.PathArgument;
 import io.querator.cli.text.UsageException;
 import io.querator.client.Call;
 import io.querator.client.Limits;
@@ -82,7 +82,7 @@ final class ApiCommand extends NodeCommand {
     if (body == null || !(body.equals("-") || body.startsWith("@"))) {
       return requireNonNullElse(body, "{}");
     }
-    return new Input(shell, PathText.argument("JSON", body.replaceFirst("^@", "")))
+    return new Input(shell, PathArgument.parse("JSON", body.replaceFirst("^@", "")))
         .text(Limits.IMPORT_BODY.bytes());
   }
 

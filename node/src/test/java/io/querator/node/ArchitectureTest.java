@@ -263,7 +263,9 @@ final class ArchitectureTest {
           .that(IN_THE_JAVA_SDK)
           .should()
           .onlyHaveDependentClassesThat(
-              IN_THE_JAVA_SDK.or(resideInAnyPackage(CLI, CONNECTORS, "io.querator.webhook", NODE)));
+              IN_THE_JAVA_SDK.or(
+                  resideInAnyPackage(
+                      CLI, CONNECTORS, "io.querator.webhook", "io.querator.settings", NODE)));
 
   @ArchTest
   static final ArchRule THE_INTERNAL_PACKAGES_OF_THE_JAVA_SDK_ARE_PRIVATE =
@@ -541,6 +543,16 @@ final class ArchitectureTest {
           .should()
           .dependOnClassesThat()
           .resideInAnyPackage(API, NODE, SERVICE, QUEUE, CLUSTER);
+
+  /// The root package of `node` has the entry point, which runs commands and applies definitions.
+  @ArchTest
+  static final ArchRule THE_SERVER_DOES_NOT_USE_THE_COMMAND_LINE =
+      noClasses()
+          .that()
+          .resideInAnyPackage("io.querator.node.*..", "io.querator.settings")
+          .should()
+          .dependOnClassesThat()
+          .resideInAPackage(CLI);
 
   @ArchTest
   static final ArchRule OWNERSHIP_KNOWS_NO_QUEUES =

@@ -1,9 +1,9 @@
 package io.querator.cli.apply;
 
 import io.querator.cli.apply.YamlValues.Entry;
-import io.querator.cli.yaml.YamlText;
 import io.querator.client.message.PlannedPut;
 import io.querator.client.message.Subscription;
+import io.querator.settings.YamlText;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;

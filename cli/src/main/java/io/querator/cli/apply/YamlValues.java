@@ -1,9 +1,9 @@
 package io.querator.cli.apply;
 
 import io.querator.cli.shell.CommandFailure;
-import io.querator.cli.yaml.Placeholders;
-import io.querator.cli.yaml.YamlText;
 import io.querator.client.Nearest;
+import io.querator.settings.Placeholders;
+import io.querator.settings.YamlText;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashMap;

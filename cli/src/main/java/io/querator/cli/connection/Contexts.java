@@ -1,7 +1,7 @@
 package io.querator.cli.connection;
 
 import io.querator.cli.shell.Shell;
-import io.querator.cli.text.PathText;
+import io.querator.cli.text.PathArgument;
 import io.querator.cli.text.UsageException;
 import java.io.IOException;
 import java.net.URL;
@@ -112,6 +112,6 @@ final class Contexts {
 
   private @Nullable Path path(String key) {
     String text = saved.getProperty(key);
-    return text == null ? null : PathText.argument(key, text);
+    return text == null ? null : PathArgument.parse(key, text);
   }
 }

@@ -1,8 +1,8 @@
 package io.querator.cli.shell;
 
 import io.querator.cli.text.DurationArgument;
-import io.querator.cli.text.PathText;
 import io.querator.cli.text.UsageException;
+import io.querator.settings.PathText;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;

@@ -1,4 +1,4 @@
-/// Parsers for command-line values, and simple text tables.
+/// Parsers for command-line values.
 @NullMarked
 package io.querator.cli.text;
 

@@ -2,7 +2,7 @@ package io.querator.node.config;
 
 import static java.util.Objects.requireNonNull;
 
-import io.querator.cli.text.PathText;
+import io.querator.settings.PathText;
 import java.nio.file.Path;
 import java.util.ArrayDeque;
 import java.util.ArrayList;

@@ -1,7 +1,7 @@
 package io.querator.node.config;
 
-import io.querator.cli.yaml.Placeholders;
-import io.querator.cli.yaml.YamlText;
+import io.querator.settings.Placeholders;
+import io.querator.settings.YamlText;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;

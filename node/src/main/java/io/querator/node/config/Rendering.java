@@ -1,10 +1,10 @@
 package io.querator.node.config;
 
-import io.querator.cli.yaml.Placeholders;
 import io.querator.node.config.Setting.Group;
 import io.querator.node.config.Setting.Many;
 import io.querator.node.config.Setting.Members;
 import io.querator.node.config.Setting.Value;
+import io.querator.settings.Placeholders;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;

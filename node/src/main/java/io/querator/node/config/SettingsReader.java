@@ -1,7 +1,7 @@
 package io.querator.node.config;
 
-import io.querator.cli.text.PathText;
-import io.querator.cli.yaml.Placeholders;
+import io.querator.settings.PathText;
+import io.querator.settings.Placeholders;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;

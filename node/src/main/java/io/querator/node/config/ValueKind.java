@@ -2,9 +2,9 @@ package io.querator.node.config;
 
 import static java.util.Objects.requireNonNull;
 
-import io.querator.cli.text.PathText;
-import io.querator.cli.yaml.YamlText;
 import io.querator.client.GoDuration;
+import io.querator.settings.PathText;
+import io.querator.settings.YamlText;
 import io.querator.storage.setting.ByteSize;
 import java.lang.reflect.Type;
 import java.nio.file.Path;

@@ -1,8 +1,8 @@
 package io.querator.node.config;
 
-import static io.querator.cli.yaml.YamlText.describe;
+import static io.querator.settings.YamlText.describe;
 
-import io.querator.cli.yaml.YamlText;
+import io.querator.settings.YamlText;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.HashMap;

@@ -3,7 +3,7 @@ package io.querator.node.config;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.querator.cli.text.PathText;
+import io.querator.settings.PathText;
 import io.querator.storage.setting.ByteSize;
 import java.io.IOException;
 import java.io.UncheckedIOException;

@@ -1,4 +1,4 @@
-package io.querator.cli.yaml;
+package io.querator.settings;
 
 import io.querator.client.text.NotTextException;
 import io.querator.client.text.TextReader;

@@ -1,4 +1,4 @@
-package io.querator.cli.text;
+package io.querator.settings;
 
 import java.nio.file.InvalidPathException;
 import java.nio.file.Path;
@@ -15,17 +15,6 @@ public final class PathText {
   /// @throws IllegalArgumentException if `text` is not a valid path, or has the form `~user`
   public static Path parse(String text) {
     return parse(text, home());
-  }
-
-  /// Parses the value of an option.
-  ///
-  /// @throws UsageException with the name of the option, if the value is not a valid path
-  public static Path argument(String name, String text) {
-    try {
-      return parse(text);
-    } catch (IllegalArgumentException e) {
-      throw new UsageException(name + ": " + e.getMessage());
-    }
   }
 
   public static Path parse(String text, @Nullable String home) {

@@ -1,4 +1,4 @@
-package io.querator.cli.yaml;
+package io.querator.settings;
 
 import java.util.Map;
 import java.util.Optional;
