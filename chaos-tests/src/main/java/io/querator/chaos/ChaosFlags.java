@@ -120,7 +120,7 @@ final class ChaosFlags {
       paramLabel = "N",
       description =
           "how many orders an application commits or rolls back, each with a job in the outbox, 0 to "
-              + "1000000; default 20 a second. The default is 0 with --quick, and where orders are not "
+              + "2000000; default 20 a second. The default is 0 with --quick, and where orders are not "
               + "possible: with --replicated, mongodb-emulator or a URL")
   private @Nullable Integer orders;
 
@@ -137,6 +137,14 @@ final class ChaosFlags {
           "send the jobs of orders to a topic with four pushed subscribers, instead of a queue "
               + "with workers")
   private boolean topic;
+
+  @Option(
+      names = "--subscribers",
+      paramLabel = "N",
+      description =
+          "send the jobs of orders to a topic that copies them to N queues with workers, 0 to 10; "
+              + "default 0")
+  private int subscribers;
 
   @Option(
       names = "--sqs",
@@ -268,7 +276,7 @@ final class ChaosFlags {
         namespaces,
         load,
         requireNonNullElse(orders, placesOrders ? (int) time.toSeconds() * ORDERS_PER_SECOND : 0),
-        new OrderRoute(pgpool, topic),
+        new OrderRoute(pgpool, topic, subscribers),
         requireNonNullElse(sqs, newFeatures),
         requireNonNullElse(webhooks, pushes ? (int) time.toSeconds() * WEBHOOKS_PER_SECOND : 0),
         requireNonNullElse(workflows, newFeatures ? (int) time.toSeconds() : 0),

@@ -59,7 +59,8 @@ public record Options(
   private static final int NODES_MAX = 7;
   private static final int LOAD_MIN = 5;
   private static final int LOAD_MAX = 100;
-  private static final int ORDERS_MAX = 1_000_000;
+  private static final int ORDERS_MAX = 2_000_000;
+  private static final int SUBSCRIBERS_MAX = 10;
   private static final int WEBHOOKS_MAX = 1_000_000;
   private static final int WORKFLOWS_MAX = 200_000;
   private static final Duration TIME_MIN = Duration.ofSeconds(10);
@@ -94,7 +95,13 @@ public record Options(
           "--orders needs --storage postgres, mysql, mariadb or mongodb, without --replicated");
     }
     if (orders == 0 && !route.equals(OrderRoute.DIRECT)) {
-      throw new UsageException("--pgpool and --topic need --orders");
+      throw new UsageException("--subscribers, --pgpool and --topic need --orders");
+    }
+    if (route.subscribers() < 0 || route.subscribers() > SUBSCRIBERS_MAX) {
+      throw new UsageException("--subscribers must be 0 to " + SUBSCRIBERS_MAX);
+    }
+    if (route.topic() && route.subscribers() > 0) {
+      throw new UsageException("--topic cannot be combined with --subscribers");
     }
     if (route.topic() && namespaces) {
       throw new UsageException("--topic cannot be combined with --namespaces");

@@ -139,7 +139,7 @@ class OptionsTest {
     assertThat(of("--replicated").orders()).isZero();
     assertThat(of("--quick --orders 7").orders()).isEqualTo(7);
     assertThatThrownBy(() -> of("--orders 7 --replicated")).hasMessageContaining("--orders needs");
-    assertThatThrownBy(() -> of("--orders -1")).hasMessage("--orders must be 0 to 1000000");
+    assertThatThrownBy(() -> of("--orders -1")).hasMessage("--orders must be 0 to 2000000");
   }
 
   @Test
@@ -267,6 +267,9 @@ class OptionsTest {
         "--single-attempts 7 --upgrade-from /old.jar",
         "--deletions 7 --upgrade-from /old.jar",
         "--orders 7 --topic --upgrade-from /old.jar",
+        "--orders 7 --topic --subscribers 3",
+        "--orders 7 --subscribers 11",
+        "--orders 0 --subscribers 3",
         "--what"
       })
   void refuseWhatTheyDoNotKnow(String text) {

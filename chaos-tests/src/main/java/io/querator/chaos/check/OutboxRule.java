@@ -2,81 +2,73 @@ package io.querator.chaos.check;
 
 import io.querator.chaos.history.Entry;
 import java.util.ArrayList;
-import java.util.HashMap;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
 
-/// [Rule#A_COMMITTED_ORDER_HAS_ONE_JOB], and [Rule#A_GROUP_KEEPS_ITS_ORDER] for those jobs.
+/// [Rule#A_COMMITTED_ORDER_HAS_ONE_JOB] and [OrderGroups], for each queue that has workers.
 ///
 /// A job is identified by its origin, so a job that is delivered again after its lease expired is
-/// still one job. If the jobs go to a topic, [SubscriberRule] counts them instead.
+/// still one job. [SubscriberRule] checks the queues that are pushed.
 final class OutboxRule {
   private final List<Violation> violations = new ArrayList<>();
-  private final Map<Long, Entry.Transaction> transactions = new LinkedHashMap<>();
+  private final List<Entry.Transaction> transactions;
+  private final List<Entry.Jobs> leases;
+  private final OrderGroups groups;
 
-  /// For each order, the first delivery of each of its jobs, by origin.
-  private final Map<Long, Map<String, Entry>> jobs = new HashMap<>();
-
-  private final Map<String, Long> lastOfGroup = new HashMap<>();
-
-  private OutboxRule() {}
+  private OutboxRule(List<Entry> history) {
+    transactions = Evidence.all(history, Entry.Transaction.class);
+    leases = Evidence.all(history, Entry.Jobs.class);
+    groups = new OrderGroups(transactions);
+  }
 
   static List<Violation> check(List<Entry> history) {
-    OutboxRule rule = new OutboxRule();
-    boolean hasWorkers = Evidence.all(history, Entry.Subscriber.class).isEmpty();
-    for (Entry entry : history) {
-      switch (entry) {
-        case Entry.Transaction one -> one.orders().forEach(n -> rule.transactions.put(n, one));
-        case Entry.Jobs leased -> leased.jobs().forEach(job -> rule.deliver(job, leased));
-        case Entry.Orders end -> {
-          if (hasWorkers) {
-            rule.compare(end);
-          }
-          rule.checkEmpty(end);
-        }
-        default -> {}
+    OutboxRule rule = new OutboxRule(history);
+    for (Entry.Orders end : Evidence.all(history, Entry.Orders.class)) {
+      Set<Long> committed = new HashSet<>(end.committed());
+      end.workedQueues().forEach(queue -> rule.checkQueue(queue, committed));
+      if (end.outboxRows() > 0) {
+        rule.report("rows left in the outbox: " + end.outboxRows(), List.of());
       }
     }
     return rule.violations;
   }
 
-  /// Each group has one writer, whose orders have increasing numbers.
-  private void deliver(Entry.Job job, Entry.Jobs leased) {
-    boolean first = !jobs.containsKey(job.order());
-    jobs.computeIfAbsent(job.order(), _ -> new LinkedHashMap<>()).putIfAbsent(job.origin(), leased);
-    if (first && !job.group().isEmpty()) {
-      long last = lastOfGroup.merge(job.group(), job.order(), Math::max);
-      if (last != job.order()) {
-        String text =
-            "the job of order %d came after that of order %d".formatted(job.order(), last);
-        violations.add(new Violation(Rule.A_GROUP_KEEPS_ITS_ORDER, text, List.of(leased)));
+  private void checkQueue(String queue, Set<Long> committed) {
+    Map<Long, Map<String, Entry>> jobs = firstDeliveries(queue);
+    violations.addAll(groups.check(queue, jobs.keySet().stream().mapToLong(Long::longValue)));
+    for (Entry.Transaction transaction : transactions) {
+      for (long order : transaction.orders()) {
+        Map<String, Entry> delivered = jobs.getOrDefault(order, Map.of());
+        boolean isCommitted = committed.contains(order);
+        if (delivered.size() != (isCommitted ? 1 : 0)) {
+          List<Entry> evidence = new ArrayList<>(List.of(transaction));
+          evidence.addAll(delivered.values());
+          report(
+              "order %d was %s, and its number of jobs in %s is %d"
+                  .formatted(
+                      order, isCommitted ? "committed" : "rolled back", queue, delivered.size()),
+              evidence);
+        }
       }
     }
   }
 
-  private void compare(Entry.Orders end) {
-    Set<Long> committed = new HashSet<>(end.committed());
-    transactions.forEach((order, transaction) -> {
-      Map<String, Entry> delivered = jobs.getOrDefault(order, Map.of());
-      boolean isCommitted = committed.contains(order);
-      if (delivered.size() != (isCommitted ? 1 : 0)) {
-        List<Entry> evidence = new ArrayList<>(List.of(transaction));
-        evidence.addAll(delivered.values());
-        report(
-            "order %d was %s, and its number of jobs is %d"
-                .formatted(order, isCommitted ? "committed" : "rolled back", delivered.size()),
-            evidence);
+  /// For each order, the first delivery of each of its jobs, by origin. The orders are sorted by
+  /// their arrival.
+  private Map<Long, Map<String, Entry>> firstDeliveries(String queue) {
+    Map<Long, Map<String, Entry>> jobs = new LinkedHashMap<>();
+    for (Entry.Jobs leased : leases) {
+      if (leased.queue().equals(queue)) {
+        for (Entry.Job job : leased.jobs()) {
+          jobs.computeIfAbsent(job.order(), _ -> LinkedHashMap.newLinkedHashMap(1))
+              .putIfAbsent(job.origin(), leased);
+        }
       }
-    });
-  }
-
-  private void checkEmpty(Entry.Orders end) {
-    if (end.outboxRows() > 0) {
-      report("rows left in the outbox: " + end.outboxRows(), List.of());
     }
+    return jobs;
   }
 
   private void report(String text, List<Entry> evidence) {

@@ -45,8 +45,8 @@ public enum Rule {
   LIMITS_HOLD(Kind.SAFETY),
   /// A schedule adds at most one item for each of its due times, unless commits were lost.
   A_DUE_TIME_RUNS_AT_MOST_ONCE(Kind.SAFETY),
-  /// Workers receive exactly one item for each committed order and none for any other order, and
-  /// the outbox is empty at the end.
+  /// The workers of each queue receive exactly one item for each committed order and none for any
+  /// other order, and the outbox is empty at the end.
   A_COMMITTED_ORDER_HAS_ONE_JOB(Kind.SAFETY),
   /// With `--topic`, each subscriber's web server accepts each committed order under exactly one
   /// `webhook-id`, and gets no other order.

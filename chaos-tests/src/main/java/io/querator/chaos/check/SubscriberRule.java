@@ -1,12 +1,15 @@
 package io.querator.chaos.check;
 
 import io.querator.chaos.history.Entry;
+import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.stream.LongStream;
 
-/// [Rule#EACH_SUBSCRIBER_GETS_AN_ORDER_ONCE].
+/// [Rule#EACH_SUBSCRIBER_GETS_AN_ORDER_ONCE] and [OrderGroups], for each queue that is pushed.
 ///
 /// An item is identified by its `webhook-id`. An order that the outbox or a subscription has
 /// duplicated arrives with two ids, whereas a repeated request has the same id.
@@ -24,11 +27,29 @@ final class SubscriberRule {
 
   static List<Violation> check(List<Entry> history, Evidence evidence) {
     SubscriberRule rule = new SubscriberRule(history, evidence);
+    OrderGroups groups = new OrderGroups(rule.transactions);
+    List<Violation> violations = new ArrayList<>();
     for (Entry.Subscriber subscriber : Evidence.all(history, Entry.Subscriber.class)) {
       rule.checkArrived(subscriber);
       rule.checkMissing(subscriber);
+      if (subscriber.ordered()) {
+        violations.addAll(groups.check(subscriber.queue(), arrivals(subscriber)));
+      }
     }
-    return rule.findings.violations();
+    violations.addAll(rule.findings.violations());
+    return violations;
+  }
+
+  /// The orders, sorted by when the receiver first accepted them.
+  private static LongStream arrivals(Entry.Subscriber subscriber) {
+    return subscriber.requests().entrySet().stream()
+        .flatMap(order ->
+            order.getValue().stream()
+                .filter(Entry.WebhookRequest::accepted)
+                .limit(1)
+                .map(request -> Map.entry(order.getKey(), request.at())))
+        .sorted(Map.Entry.comparingByValue())
+        .mapToLong(Map.Entry::getKey);
   }
 
   private void checkArrived(Entry.Subscriber subscriber) {

@@ -324,18 +324,22 @@ public sealed interface Entry {
 
   /// A transaction in which the application wrote orders, and an outbox row for each of them.
   ///
+  /// @param groups the group of each order that has one
   /// @param result of its commit; `FAILED` if it was rolled back
-  record Transaction(Span span, List<Long> orders, Result result) implements Entry {}
+  record Transaction(Span span, List<Long> orders, Map<Long, String> groups, Result result)
+      implements Entry {}
 
   /// A worker leased jobs that came through the outbox.
-  record Jobs(Span span, List<Job> jobs) implements Entry {}
+  record Jobs(Span span, String queue, List<Job> jobs) implements Entry {}
 
-  /// @param group empty if it has none
   /// @param origin the id that the item had when it was added
-  record Job(long order, String group, String origin) {}
+  record Job(long order, String origin) {}
 
   /// What the application's database contained after the workers had stopped.
-  record Orders(List<Long> committed, long outboxRows) implements Entry {}
+  ///
+  /// @param workedQueues the queues whose workers must each get a job for every committed order
+  record Orders(List<Long> committed, long outboxRows, List<String> workedQueues)
+      implements Entry {}
 
   /// A call of an SQS client, with all retries of its SDK.
   ///
@@ -382,8 +386,11 @@ public sealed interface Entry {
   ///
   /// @param since the queue must get each committed order whose transaction began at or after this
   ///   time. It is null if the subscription was also deleted, so that any order may be missing
+  /// @param ordered whether groups must keep their order. A replay across a change of partitions
+  ///   and a deleted subscription do not promise that
   /// @param requests by the number of the order
-  record Subscriber(String queue, @Nullable Long since, Map<Long, List<WebhookRequest>> requests)
+  record Subscriber(
+      String queue, @Nullable Long since, boolean ordered, Map<Long, List<WebhookRequest>> requests)
       implements Entry {}
 
   /// The run gave up waiting for the last items of a queue, or for their copies.

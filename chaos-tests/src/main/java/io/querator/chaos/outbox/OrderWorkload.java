@@ -46,6 +46,10 @@ public final class OrderWorkload implements AutoCloseable {
   private static final Duration CALL_TIMEOUT = Duration.ofMinutes(1);
   private static final Duration WRITE_TIMEOUT = Duration.ofMinutes(10);
   private static final Duration DRAIN_TIMEOUT = Duration.ofMinutes(3);
+
+  /// Added to [#DRAIN_TIMEOUT], because a large run can leave a large backlog on a slow machine.
+  private static final Duration DRAIN_TIME_PER_ORDER = Duration.ofMillis(1);
+
   private static final Duration POLL_PAUSE = Duration.ofMillis(500);
 
   private final OrderDatabase.Source database;
@@ -54,10 +58,12 @@ public final class OrderWorkload implements AutoCloseable {
   private final LongSupplier clock;
   private final Operator operator;
   private final OrderConsumers consumers;
+  private final List<String> workedQueues;
   private final ExecutorService threads = Executors.newVirtualThreadPerTaskExecutor();
   private final CountDownLatch end = new CountDownLatch(1);
   private final List<Future<?>> writers = new ArrayList<>();
   private final List<Future<?>> others = new ArrayList<>();
+  private final AtomicLong placed = new AtomicLong();
 
   /// @param jar the packaged node
   /// @param clock nanoseconds since the run began
@@ -79,7 +85,8 @@ public final class OrderWorkload implements AutoCloseable {
                 .callTimeout(CALL_TIMEOUT)
                 .build());
     operator = new Operator(client, history, clock);
-    consumers = route.topic() ? new OrderSubscribers(operator) : new OrderWorkers(operator);
+    workedQueues = route.workedQueues();
+    consumers = route.topic() ? new OrderSubscribers(operator) : new OrderWorkers(operator, route);
   }
 
   private static OrderDatabase.Source source(Storage storage, Database database, Path jar)
@@ -119,7 +126,7 @@ public final class OrderWorkload implements AutoCloseable {
     consumers.start(time, seed);
     RandomGenerator seeds = random(seed);
     OrderWriter.Shared shared =
-        new OrderWriter.Shared(database, orders, time, new AtomicLong(), history, clock);
+        new OrderWriter.Shared(database, orders, time, placed, history, clock);
     for (int i = 0; i <= WRITERS; i++) {
       int holdMillis = i == WRITERS ? LATE_COMMIT_MILLIS : 0;
       writers.add(
@@ -143,9 +150,12 @@ public final class OrderWorkload implements AutoCloseable {
     });
   }
 
+  /// Changes the queues that have workers, or else the topic. A busy topic refuses the change, because
+  /// its subscriptions are always behind.
   private void repartition(RandomGenerator random) throws InterruptedException {
+    List<String> queues = workedQueues.isEmpty() ? List.of(Order.QUEUE) : workedQueues;
     while (!end.await(REPARTITION_PAUSE.toMillis(), TimeUnit.MILLISECONDS)) {
-      operator.repartition(Order.QUEUE, random);
+      operator.repartition(queues.get(random.nextInt(queues.size())), random);
     }
   }
 
@@ -160,7 +170,7 @@ public final class OrderWorkload implements AutoCloseable {
     await(others);
     consumers.finish();
     try (OrderDatabase connection = database.connect()) {
-      history.add(new Entry.Orders(connection.orders(), connection.outboxRows()));
+      history.add(new Entry.Orders(connection.orders(), connection.outboxRows(), workedQueues));
     } catch (SQLException e) {
       throw new IllegalStateException("cannot read the orders", e);
     }
@@ -168,7 +178,8 @@ public final class OrderWorkload implements AutoCloseable {
 
   /// Waits until no job is left twice in a row, because statistics can trail the last commit.
   private boolean awaitDrained() throws InterruptedException {
-    long deadline = System.nanoTime() + DRAIN_TIMEOUT.toNanos();
+    Duration timeout = DRAIN_TIMEOUT.plus(DRAIN_TIME_PER_ORDER.multipliedBy(placed.get()));
+    long deadline = System.nanoTime() + timeout.toNanos();
     int quiet = 0;
     while (quiet < 2 && System.nanoTime() < deadline) {
       Thread.sleep(POLL_PAUSE); // Statistics can only be polled.

@@ -8,10 +8,12 @@ import io.querator.chaos.history.Span;
 import java.sql.SQLException;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.LongSupplier;
 import java.util.random.RandomGenerator;
+import java.util.stream.Collectors;
 import java.util.stream.LongStream;
 
 /// One connection of the application. It places orders in transactions, and rolls some of them
@@ -20,10 +22,8 @@ import java.util.stream.LongStream;
 /// @param name unique among the writers, so that each group has one writer
 /// @param holdMillis for how long a transaction may stay open after its last insert
 record OrderWriter(Shared shared, String name, int holdMillis, RandomGenerator random) {
-  private static final int ORDERS_MAX = 10;
   private static final int ROLLBACK_ONE_IN = 5;
-  private static final int GROUPED_ONE_IN = 4;
-  private static final int GROUPS = 100;
+  private static final int UNGROUPED_ONE_IN = 4;
   private static final Duration RECONNECT_PAUSE = Duration.ofMillis(100);
 
   /// What all writers share.
@@ -37,7 +37,18 @@ record OrderWriter(Shared shared, String name, int holdMillis, RandomGenerator r
       Duration time,
       AtomicLong next,
       History history,
-      LongSupplier clock) {}
+      LongSupplier clock) {
+    /// The most orders of one transaction. It grows with the rate, so that the application's
+    /// commits do not limit a large run.
+    int transactionMax() {
+      return Math.clamp(total / time.toSeconds() / 10, 10, 200);
+    }
+
+    /// The groups of each writer. Even in a small run, each group gets many orders.
+    int groups() {
+      return Math.clamp(total / 500, 5, 1_000);
+    }
+  }
 
   /// Returns when all orders are placed.
   void work() throws InterruptedException {
@@ -61,13 +72,15 @@ record OrderWriter(Shared shared, String name, int holdMillis, RandomGenerator r
   }
 
   private List<Order> takeOrders() {
-    int count = random.nextInt(1, ORDERS_MAX + 1);
+    int count = random.nextInt(1, shared.transactionMax() + 1);
     long first = shared.next.getAndAdd(count);
     return LongStream.range(first, Math.min(first + count, shared.total))
         .mapToObj(number ->
             new Order(
                 number,
-                random.nextInt(GROUPED_ONE_IN) == 0 ? name + "-" + random.nextInt(GROUPS) : ""))
+                random.nextInt(UNGROUPED_ONE_IN) == 0
+                    ? ""
+                    : name + "-" + random.nextInt(shared.groups())))
         .toList();
   }
 
@@ -90,8 +103,12 @@ record OrderWriter(Shared shared, String name, int holdMillis, RandomGenerator r
       }
     } finally {
       Span span = new Span(start, shared.clock.getAsLong());
+      Map<Long, String> groups =
+          orders.stream()
+              .filter(order -> !order.group().isEmpty())
+              .collect(Collectors.toMap(Order::number, Order::group));
       shared.history.add(
-          new Entry.Transaction(span, orders.stream().map(Order::number).toList(), result));
+          new Entry.Transaction(span, orders.stream().map(Order::number).toList(), groups, result));
     }
   }
 }
