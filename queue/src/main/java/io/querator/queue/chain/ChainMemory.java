@@ -43,7 +43,7 @@ public final class ChainMemory {
   public final KeptCache keptCache;
   public final KeptSweep keptSweep = new KeptSweep();
   public final JoinSweep joinSweep = new JoinSweep();
-  public final RecentJoins recentJoins = new RecentJoins();
+  public final RecentJoins recentJoins;
   final KeptJoins keptJoins = new KeptJoins();
   public final LocationBackfill locations = new LocationBackfill();
 
@@ -77,6 +77,7 @@ public final class ChainMemory {
     suspended = new SuspendedItems(memory);
     tenants = new TenantIndex(memory);
     keptCache = new KeptCache(memory);
+    recentJoins = new RecentJoins(memory.evictableShare());
   }
 
   /// Reads the stored state. Blocks.

@@ -83,7 +83,7 @@ public record ChainReader(PartitionStore store, Opened opened) {
 
   /// Returns `rows` with the current counts of their parts.
   public List<StoredItem> withCounts(List<StoredItem> rows) {
-    return new Joins(this, new RecentJoins()).withCounts(rows);
+    return new Joins(this, RecentJoins.none()).withCounts(rows);
   }
 
   /// Returns one page of the ended parts of an item's last split, in the order of their numbers.

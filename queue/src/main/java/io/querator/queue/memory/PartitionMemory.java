@@ -218,6 +218,7 @@ public final class PartitionMemory {
     }
     keyFilters.evictExcess();
     chains.keptCache.evictExcess();
+    chains.recentJoins.evictExcess();
     expiredDeliveries.evictExcess();
     heads.limit();
   }
