@@ -26,8 +26,8 @@ finder() {
     outbox-resent) echo lose-commits,kill-database --orders 50000 --load 5 ;;
     outbox-unnumbered) echo lose-commits,kill-database --orders 50000 --load 5 ;;
     declined-dropped) echo kill-database,lose-commits --workflows 180 --load 0 ;;
-    copies-dropped) echo kill-database,lose-commits --workflows 180 --load 0 ;;
-    copies-repeated) echo kill-database,lose-commits --workflows 180 --load 0 ;;
+    copies-dropped) echo 'ChainModelTest#keepsAllInvariants' ;;
+    copies-repeated) echo 'ChainModelTest#keepsAllInvariants' ;;
     join-early) echo kill-database,lose-commits --workflows 180 --load 0 ;;
     results-swapped) echo none --workflows 180 --load 0 ;;
     local-counted-twice) echo none --workflows 180 --load 0 ;;

@@ -150,8 +150,8 @@ public final class OrderWorkload implements AutoCloseable {
     });
   }
 
-  /// Changes the queues that have workers, or else the topic. A busy topic refuses the change, because
-  /// its subscriptions are always behind.
+  /// Changes the queues that have workers, or else the topic. A busy topic refuses the change,
+  /// because its subscriptions are always behind.
   private void repartition(RandomGenerator random) throws InterruptedException {
     List<String> queues = workedQueues.isEmpty() ? List.of(Order.QUEUE) : workedQueues;
     while (!end.await(REPARTITION_PAUSE.toMillis(), TimeUnit.MILLISECONDS)) {
