@@ -3,8 +3,10 @@ package io.querator.api.codec;
 import com.fasterxml.jackson.core.Base64Variants;
 import com.fasterxml.jackson.core.JsonGenerator;
 import com.fasterxml.jackson.core.io.NumberOutput;
+import com.fasterxml.jackson.core.io.SerializedString;
 import java.io.IOException;
 import java.io.OutputStream;
+import java.util.IdentityHashMap;
 import org.jspecify.annotations.Nullable;
 
 /// Rewrites a message that this process serialized from protobuf's wire format into JSON.
@@ -19,6 +21,12 @@ final class WireToJson {
   private final WireReader in;
   private final JsonGenerator json;
   private char[] digits = NO_CHARS;
+
+  /// The last time of each field. Formatting is slow, and the items of a lease share their
+  /// deadline.
+  private final IdentityHashMap<FieldTable, Time> lastTimes = new IdentityHashMap<>(2);
+
+  private record Time(long seconds, int nanos, SerializedString text) {}
 
   WireToJson(WireReader in, JsonGenerator json) {
     this.in = in;
@@ -108,7 +116,7 @@ final class WireToJson {
         int length = in.varint32();
         json.writeBinary(Base64Variants.MIME_NO_LINEFEEDS, in.buffer(), in.take(length), length);
       }
-      case TIMESTAMP -> timestamp(in.endOfLength());
+      case TIMESTAMP -> timestamp(field, in.endOfLength());
       case MESSAGE -> message(field.messageTable(), in.endOfLength());
       case MAP -> entry(in.endOfLength());
     }
@@ -132,7 +140,7 @@ final class WireToJson {
     json.writeRawValue(digits, 0, length);
   }
 
-  private void timestamp(int end) throws IOException {
+  private void timestamp(FieldTable field, int end) throws IOException {
     long seconds = 0;
     int nanos = 0;
     while (in.position() < end) {
@@ -144,7 +152,12 @@ final class WireToJson {
         nanos = (int) value;
       }
     }
-    json.writeString(TimestampText.format(seconds, nanos));
+    Time time = lastTimes.get(field);
+    if (time == null || time.seconds() != seconds || time.nanos() != nanos) {
+      time = new Time(seconds, nanos, new SerializedString(TimestampText.format(seconds, nanos)));
+      lastTimes.put(field, time);
+    }
+    json.writeString(time.text());
   }
 
   /// An entry of a map is a message of two strings, its key and its value, in this order.

@@ -321,6 +321,24 @@ class MessageCodecTest {
   }
 
   @Test
+  void writesEachTimeOfAListWhetherOrNotItRepeats() {
+    MessageCodec<QueueLeaseResponse> codec =
+        MessageCodec.of(QueueLeaseResponse.getDefaultInstance());
+    QueueLeaseResponse.Builder response = QueueLeaseResponse.newBuilder();
+    for (int[] time : new int[][] {{1, 0}, {1, 0}, {1, 5}, {2, 5}, {1, 0}}) {
+      response
+          .addItemsBuilder()
+          .setCreatedAt(Timestamp.newBuilder().setSeconds(time[0]).setNanos(time[1]))
+          .setLeaseDeadline(Timestamp.newBuilder().setSeconds(60));
+    }
+
+    Encoded json = codec.encodeJson(response.build());
+
+    assertThat(codec.decodeJson(json.buffer(), json.length(), ALL).message())
+        .isEqualTo(response.build());
+  }
+
+  @Test
   void refusesDeepNesting() {
     String deep = "[".repeat(100_000);
 
