@@ -2,21 +2,16 @@ package io.querator.cli.spawn;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import io.querator.cli.shell.Shell;
 import java.io.IOException;
-import java.io.InputStream;
 import java.io.OutputStream;
 import java.lang.ProcessBuilder.Redirect;
 import java.nio.charset.Charset;
 import java.time.Duration;
-import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
-import java.util.concurrent.Future;
 import java.util.function.Consumer;
 
 /// Runs programs. Called by many platform threads at once.
@@ -41,43 +36,45 @@ public final class Spawner implements AutoCloseable {
   /// @throws InterruptedException after the program and its descendants have been stopped
   public int run(List<String> command, Map<String, String> variables, Streams streams)
       throws IOException, InterruptedException {
-    ProcessBuilder builder =
-        new ProcessBuilder(command)
-            .redirectOutput(streams.stdout() == null ? Redirect.INHERIT : Redirect.PIPE);
     Family family = new Family();
-    builder.environment().putAll(family.mark(variables));
-    try (Orphans.Registration job = orphans.register()) {
+    Consumer<byte[]> stdout = streams.stdout();
+    try (OutputPipe errors = new OutputPipe(streams.stderr());
+        OutputPipe output = stdout == null ? null : new OutputPipe(stdout);
+        Orphans.Registration job = orphans.register()) {
+      ProcessBuilder builder =
+          new ProcessBuilder(command)
+              .redirectError(errors.redirect())
+              .redirectOutput(output == null ? Redirect.INHERIT : output.redirect());
+      builder.environment().putAll(family.mark(variables));
       Process process = builder.start();
       job.started(process.pid());
-      return await(process, family, streams);
+      List<OutputPipe> outputs = output == null ? List.of(errors) : List.of(errors, output);
+      outputs.forEach(pipe -> pipe.startReading(pipes));
+      Executor feeder = streams.stdin().length <= Streams.WRITE_BYTES ? Runnable::run : pipes;
+      feeder.execute(() -> feed(process, streams.stdin()));
+      return await(process, family, outputs);
     }
   }
 
-  private int await(Process process, Family family, Streams streams) throws InterruptedException {
-    Future<Void> output = readOutput(process, streams);
-    Executor feeder = streams.stdin().length <= Streams.WRITE_BYTES ? Runnable::run : pipes;
-    feeder.execute(() -> feed(process, streams.stdin()));
+  private static int await(Process process, Family family, List<OutputPipe> outputs)
+      throws InterruptedException {
     try {
       int status = process.waitFor();
-      Shell.endsWithin(output, Streams.LAG);
+      awaitEnd(outputs);
       return status;
     } catch (InterruptedException e) {
       family.end(process.toHandle());
       // The program may have written something as it stopped.
-      Shell.endsWithin(output, Streams.LAG);
+      awaitEnd(outputs);
       throw e;
     }
   }
 
-  private Future<Void> readOutput(Process process, Streams streams) {
-    CompletableFuture<Void> errors =
-        CompletableFuture.runAsync(() -> read(process.getErrorStream(), streams.stderr()), pipes);
-    Consumer<byte[]> stdout = streams.stdout();
-    return stdout == null
-        ? errors
-        : CompletableFuture.allOf(
-            errors,
-            CompletableFuture.runAsync(() -> read(process.getInputStream(), stdout), pipes));
+  private static void awaitEnd(List<OutputPipe> outputs) throws InterruptedException {
+    long deadlineNanos = System.nanoTime() + Streams.LAG.toNanos();
+    for (OutputPipe output : outputs) {
+      output.awaitEnd(deadlineNanos);
+    }
   }
 
   private static void feed(Process process, byte[] payload) {
@@ -85,17 +82,6 @@ public final class Spawner implements AutoCloseable {
       stdin.write(payload);
     } catch (IOException e) {
       // a program need not read its input; its exit status decides
-    }
-  }
-
-  private static void read(InputStream stream, Consumer<byte[]> taker) {
-    try (stream) {
-      byte[] buffer = new byte[Streams.READ_BYTES];
-      for (int read = stream.read(buffer); read >= 0; read = stream.read(buffer)) {
-        taker.accept(Arrays.copyOf(buffer, read));
-      }
-    } catch (IOException e) {
-      taker.accept(("(cannot read on: " + e.getMessage() + ")").getBytes(UTF_8));
     }
   }
 

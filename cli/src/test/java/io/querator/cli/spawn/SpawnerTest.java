@@ -95,6 +95,30 @@ final class SpawnerTest {
   }
 
   @Test
+  void readsWhatChildrenWriteJustAfterTheProgramHasExited() throws Exception {
+    // The child writes only when its parent is gone.
+    assertThat(sh("(while kill -0 $$ 2>&-; do :; done; echo a; echo b >&2; echo c) &")).isZero();
+
+    assertThat(out.toString(UTF_8)).isEqualTo("a\nc\n");
+    assertThat(err.toString(UTF_8)).isEqualTo("b\n");
+  }
+
+  @Test
+  void takesNothingFromABackgroundProcessAfterTheJob(@TempDir Path folder) throws Exception {
+    Path go = folder.resolve("go");
+    Path refused = folder.resolve("refused");
+    // The pause keeps the shell from spinning while it waits for the test.
+    String script =
+        "(trap '' PIPE; until [ -e $0 ]; do sleep 0.05; done; echo late >&2 || touch $1) &";
+    run(new byte[0], "/bin/sh", "-c", script, go.toString(), refused.toString());
+
+    Files.createFile(go);
+
+    await().forever().until(() -> Files.exists(refused));
+    assertThat(err.size()).isZero();
+  }
+
+  @Test
   void endsAProgramWhenInterrupted() {
     try (ExecutorService thread = Executors.newSingleThreadExecutor()) {
       Future<Integer> status = thread.submit(() -> sh("echo $$; exec sleep 100"));
