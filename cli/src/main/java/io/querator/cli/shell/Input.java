@@ -1,5 +1,7 @@
 package io.querator.cli.shell;
 
+import static java.nio.charset.StandardCharsets.UTF_16;
+import static java.nio.charset.StandardCharsets.UTF_32;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.querator.cli.text.UsageException;
@@ -31,7 +33,15 @@ public record Input(Shell shell, Path file) {
   ///
   /// @param charset the encoding of input that has no byte order mark
   public Reader reader(Charset charset) throws IOException {
-    return new InputReader(new TextReader(bytes(), charset), this::adviseCharset);
+    TextReader text = new TextReader(bytes(), charset);
+    // Java would assume big-endian, and read the other order as Chinese characters.
+    if (text.charset().equals(UTF_16) || text.charset().equals(UTF_32)) {
+      text.close();
+      throw new UsageException(
+          "%s has no byte order mark, so name the order: --charset %2$sLE or --charset %2$sBE"
+              .formatted(name(), charset));
+    }
+    return new InputReader(text, this::adviseCharset);
   }
 
   private String adviseCharset(NotTextException e) {

@@ -60,6 +60,14 @@ final class InputTest {
   }
 
   @ParameterizedTest
+  @ValueSource(strings = {"UTF-16", "UTF-32"})
+  void needsAMarkForAnEncodingWithoutAByteOrder(Charset charset) throws IOException {
+    assertThat(read("\uFEFFab".getBytes(charset + "LE"), charset)).isEqualTo("ab");
+    assertThatThrownBy(() -> read("ab".getBytes(charset + "LE"), charset))
+        .hasMessageEndingWith("--charset %1$sLE or --charset %1$sBE".formatted(charset));
+  }
+
+  @ParameterizedTest
   @ValueSource(strings = {"", "a", "abc", "abcd"})
   @Timeout(10)
   void passesOnTheFirstLineOfAPipeBeforeTheNextArrives(String line) throws IOException {

@@ -37,7 +37,7 @@ public final class TextReader extends Reader {
   /// @param unmarked the encoding of input that has no byte order mark
   public TextReader(InputStream source, Charset unmarked) throws IOException {
     InputStream bytes = new BufferedInputStream(source);
-    charset = charset(bytes, unmarked);
+    charset = select(bytes, unmarked);
     decoded =
         new InputStreamReader(
             bytes,
@@ -66,7 +66,7 @@ public final class TextReader extends Reader {
 
   /// Looks only at the bytes that have arrived. On the stream itself, [BOMInputStream] would hold
   /// back a pipe's short first line until the next one comes.
-  private static Charset charset(InputStream bytes, Charset unmarked) throws IOException {
+  private static Charset select(InputStream bytes, Charset unmarked) throws IOException {
     byte[] start = new byte[MARK_BYTES_MAX];
     bytes.mark(start.length);
     int length = Math.max(0, bytes.read(start));
@@ -78,6 +78,11 @@ public final class TextReader extends Reader {
             .get()
             .getBOMCharsetName();
     return marked == null ? unmarked : Charset.forName(marked);
+  }
+
+  /// The encoding in which the input is read.
+  public Charset charset() {
+    return charset;
   }
 
   @Override
