@@ -14,10 +14,10 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.StringJoiner;
 import java.util.TreeMap;
 import java.util.function.Predicate;
 import java.util.regex.Pattern;
-import java.util.stream.Collectors;
 
 /// Builds the POST request for an item, and signs it as Standard Webhooks 1.0 specifies.
 /// [#toString] hides the headers, which may hold credentials.
@@ -40,8 +40,11 @@ public record Webhook(
     headers = Map.copyOf(headers);
   }
 
-  /// Returns a copy that also sends these headers.
+  /// Returns a webhook that also sends these headers.
   public Webhook with(Map<String, String> more) {
+    if (more.isEmpty()) {
+      return this;
+    }
     Map<String, String> all = new HashMap<>(headers);
     all.putAll(more);
     return new Webhook(format, all, describesItem, isJson);
@@ -88,9 +91,9 @@ public record Webhook(
     all.put("webhook-id", id);
     all.put("webhook-timestamp", Long.toString(now));
     if (!secrets.isEmpty()) {
-      all.put(
-          "webhook-signature",
-          secrets.stream().map(one -> one.sign(id, now, body)).collect(Collectors.joining(" ")));
+      StringJoiner signatures = new StringJoiner(" ");
+      secrets.forEach(secret -> signatures.add(secret.sign(id, now, body)));
+      all.put("webhook-signature", signatures.toString());
     }
   }
 

@@ -5,9 +5,11 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import java.security.GeneralSecurityException;
 import java.security.SecureRandom;
 import java.util.Base64;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.regex.Pattern;
 import javax.crypto.Mac;
 import javax.crypto.spec.SecretKeySpec;
+import org.jspecify.annotations.Nullable;
 
 /// A signing key of [Standard Webhooks](https://www.standardwebhooks.com). [#toString] hides it.
 ///
@@ -26,6 +28,9 @@ public final class WebhookSecret {
   private static final int GENERATED_BYTES = 32;
 
   private final byte[] key;
+
+  /// Creating a [Mac] costs more than signing a small body. A thread takes this one while it signs.
+  private final AtomicReference<@Nullable Mac> idleMac = new AtomicReference<>();
 
   private WebhookSecret(byte[] key) {
     this.key = key;
@@ -77,17 +82,25 @@ public final class WebhookSecret {
     if (!isLabel(label)) {
       throw new IllegalArgumentException("a label has 1 to 32 characters of a-z and 0-9");
     }
-    return new WebhookSecret(mac().doFinal((label + ":" + tenant).getBytes(UTF_8)));
+    return new WebhookSecret(hmac(label + ":" + tenant, new byte[0]));
   }
 
   /// Returns one entry of the header `webhook-signature`.
   public String sign(String id, long timestampSeconds, byte[] body) {
-    Mac mac = mac();
-    mac.update((id + "." + timestampSeconds + ".").getBytes(UTF_8));
-    return "v1," + Base64.getEncoder().encodeToString(mac.doFinal(body));
+    return "v1,"
+        + Base64.getEncoder().encodeToString(hmac(id + "." + timestampSeconds + ".", body));
   }
 
-  private Mac mac() {
+  private byte[] hmac(String text, byte[] body) {
+    Mac idle = idleMac.getAndSet(null);
+    Mac mac = idle == null ? newMac() : idle;
+    mac.update(text.getBytes(UTF_8));
+    byte[] result = mac.doFinal(body);
+    idleMac.set(mac);
+    return result;
+  }
+
+  private Mac newMac() {
     try {
       Mac mac = Mac.getInstance(ALGORITHM);
       mac.init(new SecretKeySpec(key, ALGORITHM));

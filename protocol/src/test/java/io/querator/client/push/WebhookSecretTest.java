@@ -16,6 +16,9 @@ class WebhookSecretTest {
   void signsTheExampleOfTheStandard() {
     WebhookSecret secret = WebhookSecret.parse("whsec_MfKQ9r8GKYqrTwjUPD8ILPZIo2LaLaSw");
 
+    // The earlier signature must leave nothing behind.
+    var _ = secret.sign("earlier", 1, new byte[] {1});
+
     assertThat(
             secret.sign(
                 "msg_p5jXN8AQM9LWM0D4loKWxJek",

@@ -18,7 +18,7 @@ final class ConnectionPool {
 
   private static final int SWEEP_SECONDS = 2;
 
-  private final StrictConnPool<String, Connection> pool =
+  private final StrictConnPool<Origin, Connection> pool =
       new StrictConnPool<>(Integer.MAX_VALUE, Integer.MAX_VALUE);
   private final int idleMax;
   private final ScheduledExecutorService timer;
@@ -33,8 +33,8 @@ final class ConnectionPool {
 
   /// Returns an entry with the most recently used connection to `server`, or with none. The caller
   /// must [#release] it.
-  synchronized PoolEntry<String, Connection> lease(Origin server) throws InterruptedException {
-    Future<PoolEntry<String, Connection>> lease = pool.lease(server.toString(), null);
+  synchronized PoolEntry<Origin, Connection> lease(Origin server) throws InterruptedException {
+    Future<PoolEntry<Origin, Connection>> lease = pool.lease(server, null);
     if (lease.isCancelled() && Thread.interrupted()) {
       throw new InterruptedException();
     }
@@ -42,7 +42,7 @@ final class ConnectionPool {
   }
 
   /// Keeps the entry's connection, or closes it.
-  synchronized void release(PoolEntry<String, Connection> entry, boolean reusable) {
+  synchronized void release(PoolEntry<Origin, Connection> entry, boolean reusable) {
     entry.updateExpiry(IDLE_TIMEOUT);
     pool.release(entry, reusable && !closed && idle() < idleMax);
     sweepSoon();

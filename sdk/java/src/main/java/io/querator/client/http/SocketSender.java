@@ -48,7 +48,7 @@ final class SocketSender {
     }
   }
 
-  private Response send(Request request, Exchange exchange, PoolEntry<String, Connection> entry)
+  private Response send(Request request, Exchange exchange, PoolEntry<Origin, Connection> entry)
       throws IOException, InterruptedException, TimeoutException {
     boolean reusable = false;
     try {
