@@ -149,7 +149,7 @@ public record PushChecks(AllowedAddresses allowed) {
       throw Refusals.invalid("headers is invalid; cannot be greater than '4096' bytes");
     }
     try {
-      var _ = new Request(origin, "/", headers, new byte[0], 0);
+      var _ = new Request(origin, "/", headers, new byte[0], 0).requireNoControls();
     } catch (IllegalArgumentException e) {
       throw Refusals.invalid(
           "headers is invalid; a name must be an HTTP token, and a value one line of ISO 8859-1 text");

@@ -86,7 +86,8 @@ public final class ForwardCommand extends WorkerCommand {
   private Request template(URI url) {
     try {
       return Request.to(
-          url, headers, null, result ? Limits.RESULT_BYTES_MAX : Limits.ITEM_ERROR_BYTES_MAX);
+              url, headers, null, result ? Limits.RESULT_BYTES_MAX : Limits.ITEM_ERROR_BYTES_MAX)
+          .requireNoControls();
     } catch (IllegalArgumentException e) {
       throw new UsageException("--header is invalid: " + e.getMessage());
     }

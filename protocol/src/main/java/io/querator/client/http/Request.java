@@ -42,6 +42,24 @@ public record Request(
     return new Request(origin, path + query, headers, body, responseBytesMax);
   }
 
+  /// Refuses the control characters U+0080 to U+009F, which HttpCore sends as `?`. The constructor
+  /// accepts them, because stored push settings may have them.
+  ///
+  /// @throws IllegalArgumentException if a header has one
+  public Request requireNoControls() {
+    headers.forEach((name, value) -> {
+      if (value.chars().anyMatch(c -> c >= 0x80 && c <= 0x9f)) {
+        throw notText(name);
+      }
+    });
+    return this;
+  }
+
+  private static IllegalArgumentException notText(String header) {
+    return new IllegalArgumentException(
+        "the header " + header + " must be one line of ISO 8859-1 text");
+  }
+
   private static void checkHeader(String name, String value) {
     String lowerCase = name.toLowerCase(Locale.ROOT);
     if (name.isEmpty()
@@ -51,8 +69,7 @@ public record Request(
       throw new IllegalArgumentException("a request cannot have a header named '" + name + "'");
     }
     if (!consistsOf(value, ' ', '\u00ff', "\t") || value.indexOf('\u007f') >= 0) {
-      throw new IllegalArgumentException(
-          "the header " + name + " must be one line of ISO 8859-1 text");
+      throw notText(name);
     }
   }
 

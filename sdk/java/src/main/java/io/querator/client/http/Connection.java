@@ -140,21 +140,27 @@ final class Connection extends DefaultBHttpClientConnection {
     reusable = false;
     unfinished = null;
     socket.expectHead();
+    long bytesBefore = socket.bytesRead();
     try {
       return EXECUTOR.execute(message, this, HttpCoreContext.create());
     } catch (EOFException | MessageConstraintException e) {
       keepStatus();
-      throw e;
+      // A TLS alert, for example, ends without a line break.
+      throw parser.head == null && socket.bytesRead() > bytesBefore ? notHttp(e) : e;
     } catch (HttpException | IllegalArgumentException e) {
       keepStatus();
-      // HttpCore's message quotes the response, which may come from any service and hold secrets.
-      ProtocolException failure =
-          new ProtocolException("the response is not HTTP/1.1; check the scheme and the port");
-      failure.initCause(e);
-      throw failure;
+      throw notHttp(e);
     } finally {
       parser.head = null;
     }
+  }
+
+  /// HttpCore's message quotes the response, which may come from any service and hold secrets.
+  private static IOException notHttp(Exception cause) {
+    IOException failure =
+        new ProtocolException("the response is not HTTP/1.1; check the scheme and the port");
+    failure.initCause(cause);
+    return failure;
   }
 
   private void keepStatus() {

@@ -15,6 +15,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /// What the built-in client guarantees beyond [HttpSenderTest], which also covers the JDK's client.
 @Timeout(value = 60, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
@@ -74,6 +75,17 @@ final class SocketSenderTest {
         });
 
     assertThatThrownBy(response::get).hasMessageContaining("over 262144 header bytes");
+  }
+
+  /// The first one is the alert of a TLS server.
+  @ParameterizedTest
+  @ValueSource(strings = {"\25\3\3\0\2\2P", "SSH-2.0-OpenSSH|"})
+  void pointsToTheSchemeAndThePortAfterAnotherProtocol(String wire) throws Exception {
+    Future<Response> response = post(0);
+
+    server.accept().answer(wire).socket().close();
+
+    assertThatThrownBy(response::get).hasMessageEndingWith("check the scheme and the port");
   }
 
   @Test

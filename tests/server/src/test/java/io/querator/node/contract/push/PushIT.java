@@ -334,6 +334,9 @@ final class PushIT {
         toUrl().putHeaders("X", "hidden\r\nY: 1"),
         "headers is invalid; a name must be an HTTP token");
     refused.put(
+        toUrl().putHeaders("X", "hidden\u0085"),
+        "headers is invalid; a name must be an HTTP token");
+    refused.put(
         toUrl().putHeaders("X", "hidden".repeat(700)),
         "headers is invalid; cannot be greater than '4096' bytes");
     refused.put(toUrl().addSecrets("whsec_hidden"), "secrets is invalid; a secret is 'whsec_'");
