@@ -176,10 +176,6 @@
               <doclint>reference</doclint>
               <quiet>true</quiet>
               <excludePackageNames>io.querator.client.internal.*</excludePackageNames>
-              <includeDependencySources>true</includeDependencySources>
-              <dependencySourceIncludes>
-                <dependencySourceInclude>io.querator:querator-protocol</dependencySourceInclude>
-              </dependencySourceIncludes>
             </configuration>
             <executions>
               <execution>
