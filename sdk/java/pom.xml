@@ -151,9 +151,6 @@
     <!-- For a Maven repository: sources, Javadoc, and a POM that needs no parent. -->
     <profile>
       <id>release</id>
-      <properties>
-        <createSourcesJar>true</createSourcesJar>
-      </properties>
       <build>
         <plugins>
           <plugin>
@@ -167,6 +164,13 @@
                 </goals>
               </execution>
             </executions>
+          </plugin>
+          <plugin>
+            <groupId>org.apache.maven.plugins</groupId>
+            <artifactId>maven-shade-plugin</artifactId>
+            <configuration>
+              <createSourcesJar>true</createSourcesJar>
+            </configuration>
           </plugin>
           <plugin>
             <groupId>org.apache.maven.plugins</groupId>
