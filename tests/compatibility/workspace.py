@@ -174,7 +174,7 @@ class Release:
         return file.read_text()
 
     def client_class_path(self, jar: Path) -> str:
-        """The Java client of a node, with its HTTP client and the Protobuf runtime that it was generated for."""
+        """The Java client of a node, with the libraries that it was built with."""
         names = "(?:querator-client|querator-protocol|protobuf-java|httpcore5|commons-io)"
         return libraries(jar, names) + os.pathsep + self.dependencies("sdk/java")
 
