@@ -24,10 +24,10 @@ export async function readSchedule(queue_name, name, signal) {
 }
 
 /** @param {Schedule} schedule */
-function runNow({ queue_name, name, paused }) {
+function runNow({ queue_name, name }) {
   ask({
     title: `Run ${name} now?`,
-    body: () => html`<p class="all">This adds the schedule's item to the queue once. ${paused ? 'The schedule stays paused.' : 'Its regular runs keep their times.'}</p>`,
+    body: () => html`<p class="all">This adds the schedule's item to the queue once. It does not move the regular runs, or resume a paused schedule.</p>`,
     button: () => 'Run now',
     request: () => ['schedules.run', { queue_name, name }],
     run: async () => {

@@ -43,7 +43,7 @@ const keys = ({ keys: all, users }) =>
           <td class="row">${allowed(one, users)}</td>
           <td class="n" data-l="Last used">${moment(one.last_used_at) ? time(moment(one.last_used_at)) : html`<span class="zero">never</span>`}</td>
           <td class="n" data-l="Expires">${moment(one.expires_at) ? time(moment(one.expires_at)) : html`<span class="zero">never</span>`}</td>
-          <td class="n">${offer('apikeys.delete', 'Delete…', () => removal('apikeys.delete', { id: one.id }, `the key ${one.name || one.prefix}`, 'No node takes it from then on. Programs that use it are refused.'))}</td>
+          <td class="n">${offer('apikeys.delete', 'Delete…', () => removal('apikeys.delete', { id: one.id }, `the key ${one.name || one.prefix}`, 'The key stops working, so programs that use it are refused.'))}</td>
         </tr>`,
       )}</tbody></table>`;
 
@@ -66,7 +66,7 @@ const roles = ({ roles: all }) => html`<table class="fold">
   <thead><tr><th class="w10">Name</th><th>Permissions</th><th class="n w4"><span class="hidden">Action</span></th></tr></thead>
   <tbody>${all.map(
     role => html`<tr><td class="row"><b><bdi>${role.name}</bdi></b></td><td class="row">${words(role.name === 'Admin' ? ['*'] : role.permissions)}</td>
-      <td class="n">${moment(role.created_at) ? offer('roles.delete', 'Delete…', () => removal('roles.delete', { namespace: role.namespace, name: role.name }, `the role ${role.name}`, 'It must be taken from all its users first.'), role.namespace) : html`<span class="zero">standard</span>`}</td></tr>`,
+      <td class="n">${moment(role.created_at) ? offer('roles.delete', 'Delete…', () => removal('roles.delete', { namespace: role.namespace, name: role.name }, `the role ${role.name}`, 'A role can be deleted only if no user has it.'), role.namespace) : html`<span class="zero">standard</span>`}</td></tr>`,
   )}</tbody></table>`;
 
 /** @param {Seen} seen */
