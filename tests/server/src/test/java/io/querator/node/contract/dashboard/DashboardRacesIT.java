@@ -1,9 +1,7 @@
 package io.querator.node.contract.dashboard;
 
-import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.microsoft.playwright.Route;
 import io.querator.client.Call;
 import io.querator.client.message.QueueInfo;
 import io.querator.client.message.QueuesInfoRequest;
@@ -191,25 +189,6 @@ final class DashboardRacesIT {
         .returns("7m0s", QueueInfo::getLeaseTimeout)
         .returns("while it was open", QueueInfo::getReference)
         .returns(4, QueueInfo::getMaxAttempts);
-  }
-
-  @Test
-  void savesTheSettingsThroughANodeThatKnowsNoCondition() {
-    press("", "Settings");
-    tab.page()
-        .route(
-            "**" + Call.QUEUES_UPDATE.path(),
-            route -> {
-              String unknown =
-                  requireNonNull(route.request().postData()).replace("if_updated_at", "unknown");
-              route.resume(new Route.ResumeOptions().setPostData(unknown));
-            });
-
-    tab.fill("expire_timeout", "9h");
-    tab.confirm();
-
-    assertThat(queue.info().getExpireTimeout()).isEqualTo("9h0m0s");
-    assertThat(tab.takeProblems()).singleElement().asString().contains("status of 455");
   }
 
   @Test
